@@ -246,7 +246,7 @@ async fn remove_and_merge(mut us: Region, mut eu: Region) -> Result<()> {
     expect_error(us.remove("eu-west-9"), "not the Region of a peer")?;
 
     eu.kill()?;
-    expect_error(us.kms("UpdatePrimaryRegion", promote.clone()).await, "UnsupportedOperation")?;
+    expect_error(us.kms("UpdatePrimaryRegion", promote.clone()).await, "KMSInvalidState")?;
     us.kms("ScheduleKeyDeletion", json!({"KeyId": deleted})).await?;
     us.remove(EU)?;
     expect_error(us.merge(EU), "does not respond")?;

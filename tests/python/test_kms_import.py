@@ -174,6 +174,27 @@ def test_an_hmac_key(wire):
     assert again == made
 
 
+@pytest.mark.parametrize("bits, length", [(224, 32), (256, 33), (256, 64), (384, 100), (512, 128)])
+def test_hmac_material_can_be_longer_than_its_hash(wire, bits, length):
+    key_id = external_key(wire, KeySpec=f"HMAC_{bits}", KeyUsage="GENERATE_VERIFY_MAC")["KeyId"]
+    for wrong_length in bits // 8 - 1, 129:
+        wrong = request(wire, key_id, os.urandom(wrong_length))
+        assert code_of(wire.kms.ImportKeyMaterial, **wrong) == "IncorrectKeyMaterialException"
+
+    material = os.urandom(length)
+    expected = hmac.digest(material, b"message", f"sha{bits}")
+    message = {"KeyId": key_id, "Message": b"message", "MacAlgorithm": f"HMAC_SHA_{bits}"}
+    import_material(wire, key_id, material)
+    assert wire.kms.GenerateMac(**message)["Mac"] == expected
+
+    wire.kms.DeleteImportedKeyMaterial(KeyId=key_id)
+    # HMAC-SHA-256, which derives the id of material, takes a long key and its padded hash for the same.
+    other = request(wire, key_id, hashlib.sha256(material).digest().ljust(64, b"\0"))
+    assert code_of(wire.kms.ImportKeyMaterial, **other) == "IncorrectKeyMaterialException"
+    import_material(wire, key_id, material)
+    assert wire.kms.VerifyMac(**message, Mac=expected)["MacValid"]
+
+
 def test_an_rsa_key_signs_and_decrypts(wire):
     private_key = rsa.generate_private_key(65537, 2048)
     signing = external_key(wire, KeySpec="RSA_2048", KeyUsage="SIGN_VERIFY")["KeyId"]

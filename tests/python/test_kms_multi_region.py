@@ -252,9 +252,21 @@ def test_keys_that_do_not_become_the_primary_key(wire, there, key_id, replicated
             "UnsupportedOperationException", f"{arn_in(REGION, replicated)} is already the primary key.")),
         (wire, unreplicated, OTHER, ("NotFoundException", f"Key '{arn_in(OTHER, unreplicated)}' does not exist")),
         (there, replicated, REGION, (
-            "UnsupportedOperationException", f"{arn_in(OTHER, replicated)} is not a multi-region primary key.")),
+            "KMSInvalidStateException", f"{arn_in(OTHER, replicated)} is not a multi-Region primary key.")),
+        (there, replicated, OTHER, (
+            "KMSInvalidStateException", f"{arn_in(OTHER, replicated)} is not a multi-Region primary key.")),
     ]:
         assert refusal(call.kms.UpdatePrimaryRegion, KeyId=key_id, PrimaryRegion=region) == expected
+
+
+def test_a_ciphertext_and_key_of_another_region_are_denied(wire, there):
+    arn, own = create_key(wire)["Arn"], create_key(there)["Arn"]
+    blob = wire.kms.Encrypt(KeyId=arn, Plaintext=b"p")["CiphertextBlob"]
+    unnamed = refusal(there.kms.Decrypt, CiphertextBlob=blob)
+    assert unnamed[0] == "AccessDeniedException"
+    assert refusal(there.kms.Decrypt, CiphertextBlob=blob, KeyId=arn) == unnamed
+    assert code_of(there.kms.ReEncrypt, CiphertextBlob=blob, SourceKeyId=arn, DestinationKeyId=own) == "AccessDeniedException"
+    assert refusal(wire.kms.Decrypt, CiphertextBlob=blob, KeyId=own) == ("NotFoundException", f"Invalid arn {OTHER}")
 
 
 def test_the_encryption_sdk_opens_a_message_in_the_other_region(wire, replicated):

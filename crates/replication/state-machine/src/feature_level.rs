@@ -100,6 +100,12 @@ pub const SHARES_MACS: u32 = 4;
 pub const STORED_BYTES: u32 = 4;
 /// From this level on, each node encrypts its database under a disk key.
 pub const DISK_KEYS: u32 = 4;
+/// From this level on, imported HMAC material can be longer than its hash.
+pub const LONG_MAC_KEYS: u32 = 4;
+/// From this level on, the move of a secret's staging label is an event.
+pub const LABEL_EVENTS: u32 = 4;
+/// From this level on, DeleteSecret accepts a secret that is already scheduled for deletion.
+pub const REPEATED_DELETIONS: u32 = 4;
 /// The highest level that this version knows.
 const NEWEST: u32 = 4;
 

@@ -21,6 +21,8 @@ const CLAIMS_BYTES: usize = 9;
 const AES_KEY_BYTES: usize = 32;
 /// Maximum overhead of AES key wrap: eight bytes, and up to seven of padding.
 const WRAPPING_BYTES_MAX: usize = 15;
+/// Longest HMAC material: <https://docs.aws.amazon.com/kms/latest/developerguide/importing-keys-conceptual.html>
+const MAC_MATERIAL_BYTES_MAX: usize = 128;
 
 /// The encryption of material with a wrapping key. The numbers are stored in tokens.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -52,7 +54,7 @@ impl WrappingAlgorithm {
 pub enum MaterialKind {
     /// 32 bytes.
     Aes256,
-    /// As long as the hash.
+    /// As long as the hash. Imported material can be longer, up to 128 bytes.
     Mac(MacHash),
     /// A private key, PKCS#8 in DER.
     KeyPair(KeyPairSpec),
@@ -82,6 +84,8 @@ pub struct ImportedMaterial {
     pub id: [u8; 32],
     /// The public key of a key pair: SubjectPublicKeyInfo, DER. Empty for other material.
     pub public_key: Vec<u8>,
+    /// True for HMAC material that is longer than its hash.
+    pub is_long_mac_key: bool,
     material: Secret,
 }
 
@@ -169,21 +173,24 @@ impl ImportToken {
 
     /// Checks that decrypted material is of this kind, and derives its id.
     fn accept(&self, kind: MaterialKind, material: Secret) -> Result<ImportedMaterial, CryptoError> {
-        let length = match kind {
-            MaterialKind::Aes256 => 32,
-            MaterialKind::Mac(hash) => hash.length_bytes(),
+        let lengths = match kind {
+            MaterialKind::Aes256 => 32..=32,
+            MaterialKind::Mac(hash) => hash.length_bytes()..=MAC_MATERIAL_BYTES_MAX,
             MaterialKind::KeyPair(spec) => {
                 let (material, public_key) = read_key_pair(spec, material.expose_secret())?;
                 // A private key has several encodings, so the id is derived from the public key.
-                return Ok(ImportedMaterial { id: material_id(&self.key_id, &public_key), public_key, material });
+                let id = material_id(&self.key_id, &public_key);
+                return Ok(ImportedMaterial { id, public_key, is_long_mac_key: false, material });
             }
         };
-        if material.expose_secret().len() != length {
+        let bytes = material.expose_secret();
+        if !lengths.contains(&bytes.len()) {
             return Err(CryptoError::Malformed);
         }
 
-        let id = material_id(&self.key_id, material.expose_secret());
-        Ok(ImportedMaterial { id, public_key: Vec::new(), material })
+        let is_long_mac_key = bytes.len() > *lengths.start();
+        let id = if is_long_mac_key { long_material_id(&self.key_id, bytes) } else { material_id(&self.key_id, bytes) };
+        Ok(ImportedMaterial { id, public_key: Vec::new(), is_long_mac_key, material })
     }
 }
 
@@ -208,6 +215,13 @@ fn wrap_with_aes(public_key: &[u8], hash: Sha, material: &[u8]) -> Result<Vec<u8
 /// Region. It discloses nothing about the material.
 fn material_id(key_id: &str, material: &[u8]) -> [u8; 32] {
     hmac_sha256(material, Bound::new("lockstep/material-id/v1").text(key_id).as_bytes())
+}
+
+/// Like [`material_id`], for material of any length. HMAC pads a short key with zeros and hashes a long one, so without the
+/// length, different material could have the same id.
+fn long_material_id(key_id: &str, material: &[u8]) -> [u8; 32] {
+    let length = u32::try_from(material.len()).expect("the length is limited");
+    hmac_sha256(material, Bound::new("lockstep/long-material-id/v1").text(key_id).number(length).as_bytes())
 }
 
 /// AES key wrap with padding (RFC 5649).
@@ -271,6 +285,15 @@ mod tests {
         expect_test::expect!["3638e160fa3e466aa853f27c440deb4e8da0ca0b655734a9691a0ba7dbd44352"]
             .assert_eq(&hex::encode(material_id("k", &[5; 32])));
         assert_ne!(material_id("k", &[5; 32]), material_id("l", &[5; 32]));
+    }
+
+    /// Pinned for the same reason.
+    #[test]
+    fn the_id_of_long_material_depends_on_its_length() {
+        let long = [5; 100];
+        expect_test::expect!["66b855da3cba120486f5fc7390d1f7b4b033c5f6ffe563c70b09b1e84f7158d2"]
+            .assert_eq(&hex::encode(long_material_id("k", &long)));
+        assert_ne!(long_material_id("k", &long), long_material_id("k", &crate::sha256(&long)));
     }
 
     #[test]

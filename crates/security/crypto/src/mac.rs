@@ -1,6 +1,6 @@
 //! HMAC under the sealed material of a KMS key.
 //!
-//! The material is decrypted for each call and wiped after it. It is not cached, because its length varies with the hash.
+//! The material is decrypted for each call and wiped after it. It is not cached, because its length varies.
 
 use crate::key_material::with_owner;
 use crate::{CryptoError, KeyIdentity, Vault, random};
@@ -20,9 +20,7 @@ pub enum MacHash {
 }
 
 impl MacHash {
-    const ALL: [Self; 4] = [Self::Sha224, Self::Sha256, Self::Sha384, Self::Sha512];
-
-    /// Length of the hash, the MAC and the key material.
+    /// Length of the hash, the MAC and generated key material.
     pub(crate) fn length_bytes(self) -> usize {
         self.algorithm().tag_len()
     }
@@ -47,12 +45,18 @@ impl Vault {
         with_owner(identity, |owner| self.seal_record(owner, material.expose_secret()))
     }
 
-    /// The MAC of a message (RFC 2104) under sealed material. The length of the material determines the hash.
+    /// The MAC of a message (RFC 2104) under sealed material.
     ///
     /// # Errors
     /// [`CryptoError::Locked`], [`CryptoError::Damaged`] when the material does not decrypt.
-    pub fn mac(&self, sealed: &[u8], identity: &KeyIdentity, message: &[u8]) -> Result<Vec<u8>, CryptoError> {
-        Ok(hmac::sign(&self.mac_key(sealed, identity)?, message).as_ref().to_vec())
+    pub fn mac(
+        &self,
+        sealed: &[u8],
+        identity: &KeyIdentity,
+        hash: MacHash,
+        message: &[u8],
+    ) -> Result<Vec<u8>, CryptoError> {
+        Ok(hmac::sign(&self.mac_key(sealed, identity, hash)?, message).as_ref().to_vec())
     }
 
     /// True if `mac` is the MAC of the message. Compares in constant time.
@@ -63,17 +67,20 @@ impl Vault {
         &self,
         sealed: &[u8],
         identity: &KeyIdentity,
+        hash: MacHash,
         message: &[u8],
         mac: &[u8],
     ) -> Result<bool, CryptoError> {
-        Ok(hmac::verify(&self.mac_key(sealed, identity)?, message, mac).is_ok())
+        Ok(hmac::verify(&self.mac_key(sealed, identity, hash)?, message, mac).is_ok())
     }
 
-    fn mac_key(&self, sealed: &[u8], identity: &KeyIdentity) -> Result<hmac::Key, CryptoError> {
+    fn mac_key(&self, sealed: &[u8], identity: &KeyIdentity, hash: MacHash) -> Result<hmac::Key, CryptoError> {
         let opened = with_owner(identity, |owner| self.open_record(owner, sealed))?;
         let material = opened.expose_secret();
-        let algorithm = MacHash::ALL.map(MacHash::algorithm).into_iter().find(|hash| hash.tag_len() == material.len());
-        Ok(hmac::Key::new(algorithm.ok_or(CryptoError::Damaged)?, material))
+        if material.len() < hash.length_bytes() {
+            return Err(CryptoError::Damaged);
+        }
+        Ok(hmac::Key::new(hash.algorithm(), material))
     }
 }
 
@@ -90,20 +97,20 @@ mod tests {
         (MacHash::Sha512, TestName::HmacSha512, 64),
     ];
 
-    /// The published vectors with keys as long as the hash.
+    /// The published vectors with keys at least as long as the hash.
     #[test]
     fn wycheproof_hmac_under_sealed_material() {
         let vault = open_vault();
         for (hash, name, length) in HASHES {
             let set = TestSet::load(name).unwrap();
             let mut run = 0;
-            for group in set.test_groups.iter().filter(|group| group.key_size == length * 8) {
+            for group in set.test_groups.iter().filter(|group| group.key_size >= length * 8) {
                 for test in &group.tests {
                     let sealed = with_owner(&identity(), |owner| vault.seal_record(owner, &test.key)).unwrap();
-                    let mac = vault.mac(&sealed, &identity(), &test.msg).unwrap();
+                    let mac = vault.mac(&sealed, &identity(), hash, &test.msg).unwrap();
                     let matches = mac[..group.tag_size / 8] == test.tag[..];
                     assert_eq!(matches, !test.result.must_fail(), "{hash:?} case {}", test.tc_id);
-                    let verified = vault.verify_mac(&sealed, &identity(), &test.msg, &test.tag).unwrap();
+                    let verified = vault.verify_mac(&sealed, &identity(), hash, &test.msg, &test.tag).unwrap();
                     assert_eq!(verified, !test.result.must_fail() && group.tag_size == length * 8);
                     run += 1;
                 }
@@ -117,11 +124,11 @@ mod tests {
         let vault = open_vault();
         for (hash, _, length) in HASHES {
             let sealed = vault.new_mac_material(&identity(), hash).unwrap();
-            let mac = vault.mac(&sealed, &identity(), b"message").unwrap();
+            let mac = vault.mac(&sealed, &identity(), hash, b"message").unwrap();
             assert_eq!(mac.len(), length);
-            assert_ne!(mac, vault.mac(&sealed, &identity(), b"massage").unwrap());
+            assert_ne!(mac, vault.mac(&sealed, &identity(), hash, b"massage").unwrap());
             let stranger = KeyIdentity { account: "444455556666".to_owned(), ..identity() };
-            assert_eq!(vault.mac(&sealed, &stranger, b"message"), Err(CryptoError::Damaged));
+            assert_eq!(vault.mac(&sealed, &stranger, hash, b"message"), Err(CryptoError::Damaged));
         }
     }
 }

@@ -199,7 +199,8 @@ mod tests {
         let key = multi_region();
         let sealed = sender.new_mac_material(&key, MacHash::Sha384).unwrap();
         let copy = send(&sender, &sealed, &key, &receiver).unwrap();
-        assert_eq!(sender.mac(&sealed, &key, b"m").unwrap(), receiver.mac(&copy, &in_eu(&key), b"m").unwrap());
+        let mac = sender.mac(&sealed, &key, MacHash::Sha384, b"m").unwrap();
+        assert_eq!(mac, receiver.mac(&copy, &in_eu(&key), MacHash::Sha384, b"m").unwrap());
     }
 
     #[test]

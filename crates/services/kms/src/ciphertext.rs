@@ -7,7 +7,7 @@ use crate::{KmsError, tables};
 use access::Denied;
 use crypto::BlobHeader;
 use operation::Call;
-use state_machine::View;
+use state_machine::{Arn, View};
 
 /// Reads the header of the ciphertext.
 pub(crate) fn header(blob: &[u8]) -> Result<BlobHeader, KmsError> {
@@ -30,18 +30,41 @@ pub(crate) fn key_path(
 pub(crate) fn named_key(
     view: &dyn View,
     call: &Call,
+    action: &'static str,
     key_id: &str,
     blob: &[u8],
     encryption: &Encryption<'_>,
     authorize_use: impl Fn(&KeyName) -> Result<UsableKey, KmsError>,
 ) -> Result<UsableKey, KmsError> {
+    if is_of_another_region(call, key_id, blob) {
+        return Err(no_key(call, action));
+    }
     let key = key_of_any_account(view, call, key_id, blob, authorize_use);
+    if encryption.oaep().is_some() {
+        return key;
+    }
 
     // These errors are raised after authorization, so they reveal nothing to an unauthorized caller.
-    let is_incompatible =
-        matches!(key, Err(KmsError::IncompatibleUsage { .. } | KmsError::IncompatibleAlgorithm { .. }));
-    let is_incorrect = is_incompatible && encryption.oaep().is_none() && is_of_another_key(view, call, key_id, blob);
-    if is_incorrect { Err(KmsError::IncorrectKey) } else { key }
+    match key {
+        Err(KmsError::IncompatibleUsage { .. } | KmsError::IncompatibleAlgorithm { .. })
+            if is_of_another_key(view, call, key_id, blob) =>
+        {
+            Err(KmsError::IncorrectKey)
+        }
+        // The symmetric algorithm is the default, also with an RSA key, and a ciphertext of RSA has no header.
+        Err(KmsError::IncompatibleAlgorithm { .. }) if header(blob).is_err() => Err(KmsError::InvalidCiphertext),
+        key => key,
+    }
+}
+
+/// True if `key_id` is the ARN, in another Region, of the key that encrypted the ciphertext. It depends on the request
+/// alone, so it reveals nothing about the keys here.
+fn is_of_another_region(call: &Call, key_id: &str, blob: &[u8]) -> bool {
+    let Ok(arn) = key_id.parse::<Arn>() else { return false };
+    if arn.service() != "kms" || arn.region() == call.region.as_str() {
+        return false;
+    }
+    header(blob).is_ok_and(|header| arn.resource().strip_prefix("key/") == Some(header.key_id.as_str()))
 }
 
 /// The key that `key_id` names, if `authorize_use` accepts it. As in AWS, a key id without an account can also be

@@ -170,6 +170,13 @@ pub enum KmsError {
         /// The key.
         arn: String,
     },
+    /// UpdatePrimaryRegion names a replica. AWS spells this error differently from [`Self::NotPrimary`].
+    #[error("{arn} is not a multi-Region primary key.")]
+    #[aws(State, "KMSInvalidStateException")]
+    ReplicaAsPrimary {
+        /// The key.
+        arn: String,
+    },
     /// The key is already the primary key.
     #[error("{arn} is already the primary key.")]
     #[aws(Invalid, "UnsupportedOperationException", refusal = 32)]

@@ -8,7 +8,7 @@ use crate::tables::{self, KeyOrigin, KeyRecord, KeyState, KeyStoreRecord, KeySto
 use crate::{Kms, KmsError, conditions, key_policy, sharing};
 use access::policy::PolicyKind;
 use access::{Denied, ResourcePolicy};
-use crypto::KeyPairSpec;
+use crypto::{KeyPairSpec, MacHash};
 use operation::{Call, Conditions, Permit, Resource, ResourceArn, tag};
 use proto::kms::v1::{
     CustomerMasterKeySpec, EncapsulationAlgorithmSpec, EncryptionAlgorithmSpec, ExpirationModelType,
@@ -50,6 +50,17 @@ impl UsableKey {
     /// For a key without a public key.
     pub(crate) fn key_pair(&self) -> KeyPairSpec {
         self.key.kind().spec.key_pair().expect("the usage of the key is one of key pairs")
+    }
+
+    /// The hash of its MACs.
+    ///
+    /// # Panics
+    /// For a key that is not an HMAC key.
+    pub(crate) fn mac_hash(&self) -> MacHash {
+        match self.key.kind().spec.material {
+            Some(Material::Mac(hash)) => hash,
+            _ => unreachable!("only HMAC keys have the usage of MACs"),
+        }
     }
 
     /// The operation that uses it, such as `GenerateDataKey`.
@@ -115,18 +126,10 @@ impl Key {
         KeyKind::of(&self.record)
     }
 
-    /// The key, if its state and usage allow `action`, such as `kms:Encrypt`.
+    /// The key, if its usage and state allow `action`, such as `kms:Encrypt`. As in AWS, the usage is checked first.
     ///
     /// <https://docs.aws.amazon.com/kms/latest/developerguide/key-state.html>, column of cryptographic operations.
     pub(crate) fn usable(self, action: &'static str) -> Result<UsableKey, KmsError> {
-        if self.state() == proto::kms::v1::KeyState::Unavailable {
-            return Err(match self.origin() {
-                OriginType::ExternalKeyStore => KmsError::ProxyNotConnected,
-                _ => KmsError::ModuleNotConnected { arn: self.arn.to_string() },
-            });
-        }
-        self.check_state(Needs::Use)?;
-
         let usage = self.kind().usage;
         let operation = operation_of(action);
         if usage != usage_of(operation) {
@@ -134,6 +137,14 @@ impl Key {
             let usage = usage.aws_name();
             return Err(KmsError::IncompatibleUsage { arn, usage, operation });
         }
+
+        if self.state() == proto::kms::v1::KeyState::Unavailable {
+            return Err(match self.origin() {
+                OriginType::ExternalKeyStore => KmsError::ProxyNotConnected,
+                _ => KmsError::ModuleNotConnected { arn: self.arn.to_string() },
+            });
+        }
+        self.check_state(Needs::Use)?;
         Ok(UsableKey { key: self, operation })
     }
 

@@ -52,7 +52,7 @@ pub(crate) async fn decrypt(
                     )?;
                     usable(&previous.name)?
                 }
-                None => ciphertext::named_key(view, call, key_id, blob, &encryption, usable)?,
+                None => ciphertext::named_key(view, call, ACTION, key_id, blob, &encryption, usable)?,
             }
         }
         None => key_of_ciphertext(kms, view, call, &encryption, blob)?,

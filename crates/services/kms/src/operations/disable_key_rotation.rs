@@ -19,7 +19,9 @@ pub(crate) async fn run(
     request: DisableKeyRotationRequest,
 ) -> Result<DisableKeyRotationResponse, KmsError> {
     let command = |key: Key| {
-        key.check_rotates_on_schedule()?;
+        // As in AWS, the spec is not checked: a key pair or an HMAC key has no rotation to disable, and that is no error.
+        key.check_generated()?;
+        key.check_state(Needs::Use)?;
         Ok(DisableKeyRotationCommand { account: key.account.to_string(), key_id: key.record.key_id })
     };
     kms.change_key(&call, "kms:DisableKeyRotation", request.key_id.as_deref(), Conditions::NONE, command).await?;

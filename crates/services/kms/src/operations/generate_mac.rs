@@ -26,7 +26,7 @@ pub(crate) async fn run(
     check_dry_run(request.dry_run)?;
 
     let (sealed, identity) = kms.newest_material(&*view, &call, &key);
-    let mac = kms.host.vault.mac(&sealed, &identity, request.message.as_deref().unwrap_or_default())?;
+    let mac = kms.host.vault.mac(&sealed, &identity, key.mac_hash(), request.message.as_deref().unwrap_or_default())?;
     Ok(GenerateMacResponse {
         mac: Some(mac.into()),
         mac_algorithm: request.mac_algorithm,

@@ -19,11 +19,11 @@ pub(crate) async fn run(
 
     let view = kms.host.read().await?;
     let key = kms.checked_key(&*view, &call, "kms:GetPublicKey", &name, Conditions::NONE)?;
+    // AWS returns the public key of a disabled key, although its table of key states denies it.
+    key.check_state(Needs::Material)?;
     if key.kind().spec.key_pair().is_none() {
         return Err(KmsError::NoPublicKey);
     }
-    // AWS returns the public key of a disabled key, although its table of key states denies it.
-    key.check_state(Needs::Material)?;
 
     let metadata = key.metadata();
     Ok(GetPublicKeyResponse {

@@ -19,7 +19,7 @@ use crypto::CryptoError;
 use operation::{Call, Conditions, one};
 use proto::Enumeration;
 use proto::kms::v1::{ExpirationModelType, ImportKeyMaterialRequest, ImportKeyMaterialResponse, ImportType};
-use state_machine::{Applied, Command, DAY_MILLIS, Refusal, Timestamp, View, kind};
+use state_machine::{Applied, Command, DAY_MILLIS, Refusal, Timestamp, View, feature_level, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -100,6 +100,13 @@ fn command(
         CryptoError::Malformed => KmsError::IncorrectMaterial,
         error => error.into(),
     })?;
+    // A node of 0.3.0 selects the hash by the length of the material, and would compute wrong MACs. Imported material
+    // never leaves its Region, so each Region of a multi-Region key checks its own level.
+    if imported.is_long_mac_key && !feature_level::is_reached(view, feature_level::LONG_MAC_KEYS) {
+        let message =
+            "HMAC material that is longer than its hash needs the new version on every node. Finish the upgrade first.";
+        return Err(KmsError::Validation { message: message.to_owned() });
+    }
     if let Some(expected) = request.key_material_id.clone().filter(|expected| *expected != hex::encode(imported.id)) {
         return Err(KmsError::UnexpectedMaterial { expected });
     }

@@ -92,7 +92,7 @@ fn authorized_keys(
                 previous.check_alias_not_denied(kms, view, call, FROM, Conditions::of(&conditions))?;
                 usable(&previous.name)?
             }
-            None => ciphertext::named_key(view, call, key_id, blob, &from, usable)?,
+            None => ciphertext::named_key(view, call, FROM, key_id, blob, &from, usable)?,
         },
         (Some(key_id), None) => usable(&KeyName::parse(key_id, call)?)?,
         (None, Some(blob)) => {

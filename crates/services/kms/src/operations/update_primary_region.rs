@@ -31,7 +31,10 @@ pub(crate) async fn run(
     let decide = |view: &dyn View| {
         let (key, permit) = kms.permitted_key(view, &call, ACTION, &name, Conditions::of(&conditions))?;
         if !removed_region::can_take_over(view, &key.record, &region) {
-            check_primary(&key)?;
+            check_primary(&key).map_err(|error| match error {
+                KmsError::NotPrimary { arn } if key.record.is_replica() => KmsError::ReplicaAsPrimary { arn },
+                error => error,
+            })?;
         }
         Ok((permit, key))
     };

@@ -23,7 +23,7 @@ pub(crate) async fn run(kms: Arc<Kms>, call: Call, request: VerifyMacRequest) ->
     let (sealed, identity) = kms.newest_material(&*view, &call, &key);
     let message = request.message.as_deref().unwrap_or_default();
     let mac = request.mac.as_deref().unwrap_or_default();
-    if !kms.host.vault.verify_mac(&sealed, &identity, message, mac)? {
+    if !kms.host.vault.verify_mac(&sealed, &identity, key.mac_hash(), message, mac)? {
         return Err(KmsError::InvalidMac);
     }
 

@@ -197,6 +197,28 @@ fn a_replica_with_its_material_can_become_the_primary_key() {
 }
 
 #[test]
+fn long_hmac_material_needs_the_feature_level_of_each_region() {
+    let us = TestKms::new();
+    let eu = us.in_region(EU);
+    let key = external_key(&us, KeySpec::Hmac256, KeyUsageType::GenerateVerifyMac);
+    // 0.3.0 would take material of this length for that of HMAC_512.
+    let material = [1; 64];
+    let import_after_upgrade = |region: &TestKms| {
+        let early = region.run(import_key_material::run, region.import_request(&key, &material));
+        assert_eq!(early.expect_err("not upgraded").code, "ValidationException");
+        assert_eq!(state(region, &key), KeyState::PendingImport);
+
+        region.finish_upgrade();
+        region.import(&key, &material);
+        assert_eq!(state(region, &key), KeyState::Enabled);
+    };
+
+    import_after_upgrade(&us);
+    us.replicate(&key, EU);
+    import_after_upgrade(&eu);
+}
+
+#[test]
 fn a_replica_of_another_kind_takes_the_same_material_only() {
     let us = TestKms::new();
     let eu = us.in_region(EU);

@@ -229,7 +229,7 @@ fn errors_name_the_key_or_the_region() {
         &key,
         US,
         expect![
-            "UnsupportedOperationException: arn:aws:kms:eu-west-1:111122223333:key/<key id> is not a multi-region primary key."
+            "KMSInvalidStateException: arn:aws:kms:eu-west-1:111122223333:key/<key id> is not a multi-Region primary key."
         ],
     );
     check(
