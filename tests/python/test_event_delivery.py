@@ -109,6 +109,28 @@ def test_changes_are_told_in_their_order(wire, rule):
     assert refusal(wire.events.DeleteRule, Name=rule) == ("ValidationException", "Rule can't be deleted since it has targets.")
 
 
+def test_the_move_of_a_secrets_label_is_an_event(wire, rule):
+    pattern = {"source": ["aws.secretsmanager"], "detail-type": ["Secret Label Updated"], "detail": {"name": [rule]}}
+    wire.events.PutRule(Name=rule, EventPattern=json.dumps(pattern))
+    created = wire.secrets.CreateSecret(Name=rule, SecretString="canary-1")
+    first = created["VersionId"]
+    second = wire.secrets.PutSecretValue(SecretId=rule, SecretString="canary-2")["VersionId"]
+
+    # None of these has an event: a retry, metadata, and AWSPENDING.
+    wire.secrets.PutSecretValue(SecretId=rule, SecretString="canary-2", ClientRequestToken=second)
+    wire.secrets.UpdateSecret(SecretId=rule, Description="other")
+    third = wire.secrets.PutSecretValue(SecretId=rule, SecretString="canary-3", VersionStages=["AWSPENDING"])["VersionId"]
+
+    wire.secrets.UpdateSecretVersionStage(SecretId=rule, VersionStage="AWSCURRENT", MoveToVersionId=third, RemoveFromVersionId=second)
+    wire.secrets.UpdateSecretVersionStage(SecretId=rule, VersionStage="blue", MoveToVersionId=first)
+    wait_for(lambda: any(event["detail"]["labelUpdated"] == "blue" for event in Webhook.events))
+    moves = [("AWSCURRENT", first), ("AWSCURRENT", second), ("AWSCURRENT", third), ("blue", first)]
+    assert [event["detail"] for event in Webhook.events] == [
+        {"name": rule, "labelUpdated": label, "versionId": version} for label, version in moves]
+    assert all(event["resources"] == [created["ARN"]] for event in Webhook.events)
+    assert "canary" not in json.dumps(Webhook.events)
+
+
 def test_a_webhook_that_is_down_gets_its_events_later(wire, rule):
     Webhook.status = 503
     put(wire, rule, ["a", "b"])

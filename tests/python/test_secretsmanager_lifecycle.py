@@ -57,6 +57,14 @@ def test_a_deleted_name_stays_taken(wire, name):
         "You can't create this secret because a secret with this name is already scheduled for deletion.")
 
 
+def test_a_second_deletion_succeeds_and_keeps_the_date(wire, name):
+    first = wire.secrets.DeleteSecret(SecretId=name)
+    assert wire.secrets.DeleteSecret(SecretId=name, RecoveryWindowInDays=7) == first
+    assert refusal(wire.secrets.GetSecretValue, SecretId=name) == DELETED
+    wire.secrets.RestoreSecret(SecretId=name)
+    assert wire.secrets.GetSecretValue(SecretId=name)["SecretString"] == "one"
+
+
 def test_deleting_at_once(wire, name):
     answer = wire.secrets.DeleteSecret(SecretId=name, ForceDeleteWithoutRecovery=True)
     assert set(answer) == {"ARN", "Name", "DeletionDate"}

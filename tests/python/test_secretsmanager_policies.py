@@ -54,6 +54,16 @@ def test_what_is_no_policy_is_refused(wire, name, document, fault):
     assert refusal(wire.secrets.ValidateResourcePolicy, ResourcePolicy=document) == refused
 
 
+def test_a_statement_without_actions_is_a_finding_and_is_not_attached(wire, name):
+    statement = {"Effect": "Allow", "Principal": {"AWS": ACCOUNT}, "Resource": "*"}
+    document = json.dumps({"Version": "2012-10-17", "Statement": [statement]})
+    finding = {"CheckName": "SyntaxCheck", "ErrorMessage": "Policy statement must contain actions."}
+    for secret in {}, {"SecretId": name}:
+        assert wire.secrets.ValidateResourcePolicy(ResourcePolicy=document, **secret) == {
+            "PolicyValidationPassed": False, "ValidationErrors": [finding]}
+    assert code_of(wire.secrets.PutResourcePolicy, SecretId=name, ResourcePolicy=document) == "MalformedPolicyDocumentException"
+
+
 def test_a_policy_is_for_one_user_and_not_for_the_next_of_that_name(wire, name, unique):
     iam, user = service(), f"reader-{unique}"
     arn = iam.CreateUser(UserName=user)["User"]["Arn"]

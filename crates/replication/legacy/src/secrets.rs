@@ -249,7 +249,7 @@ pub(crate) fn delete(tx: &mut Transaction<'_>, command: DeleteSecretCommand) -> 
         put_secret(tx, &account, Some(&record), &marked);
         tx.reschedule(None, removal_row(&account, &marked));
     }
-    Ok(DeleteSecretReply { deletion_due_at })
+    Ok(DeleteSecretReply { deletion_due_at, is_unchanged: false })
 }
 
 pub(crate) fn restore(tx: &mut Transaction<'_>, command: RestoreSecretCommand) -> Result<(), Refusal> {

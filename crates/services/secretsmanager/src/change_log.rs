@@ -1,5 +1,7 @@
-//! Logs the changes of secrets for Watch. It follows the writes of every command, so no operation can forget it.
+//! Logs the changes of secrets for Watch, and the moves of their labels for EventBridge. It follows the writes of every
+//! command, so no operation can forget it.
 
+use crate::label_event;
 use crate::secret_id::arn_of_record;
 use crate::tables::state::Version;
 use crate::tables::{Order, SecretRecord};
@@ -11,7 +13,7 @@ use std::collections::BTreeMap;
 /// The source of the events. Their detail type is the operation, and their one resource the secret.
 pub(crate) const SOURCE: &str = "aws.secretsmanager";
 
-/// Emits an event for each secret that `writes` change.
+/// Emits the events of each secret that `writes` change.
 pub(crate) fn follow(view: &dyn View, at: Timestamp, writes: &mut Writes) {
     // The last write of a row counts.
     let mut rows = BTreeMap::new();
@@ -25,6 +27,7 @@ pub(crate) fn follow(view: &dyn View, at: Timestamp, writes: &mut Writes) {
     }
 
     let Some(region) = cluster::region_if_bootstrapped(view) else { return };
+    let has_label_events = feature_level::is_reached(view, feature_level::LABEL_EVENTS);
     let mut events = Vec::new();
     for (key, (account, write)) in rows {
         let before: Option<SecretRecord> = get_message(view, key);
@@ -36,6 +39,9 @@ pub(crate) fn follow(view: &dyn View, at: Timestamp, writes: &mut Writes) {
             let event =
                 EventRecord::new(at, SOURCE, operation, &arn_of_record(&region, &account, record), "{}".to_owned());
             events.push(EventRecord { bus: WATCH_BUS.to_owned(), ..event });
+        }
+        if let Some(after) = after.filter(|_| has_label_events) {
+            events.extend(label_event::of_change(at, &region, &account, before.as_ref(), &after));
         }
     }
     events.into_iter().for_each(|event| writes.emit(event));

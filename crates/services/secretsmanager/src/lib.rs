@@ -13,6 +13,7 @@ mod error;
 mod filter;
 mod history;
 mod inner_calls;
+mod label_event;
 mod last_accessed;
 mod limits;
 mod listing;

@@ -14,7 +14,8 @@ use operation::{Call, Conditions, Fault, one};
 use proto::maybe_timestamp;
 use proto::secretsmanager::v1::{DeleteSecretRequest, DeleteSecretResponse};
 use state_machine::{
-    AccountId, Applied, Command, DAY_MILLIS, Purpose, Refusal, Timestamp, View, Writes, cluster, due, kind,
+    AccountId, Applied, Command, DAY_MILLIS, Purpose, Refusal, Timestamp, View, Writes, cluster, due, feature_level,
+    kind,
 };
 use std::sync::Arc;
 
@@ -42,7 +43,7 @@ pub(crate) async fn run(
         changed => changed?,
     };
 
-    if !has_started {
+    if !has_started && !reply.is_unchanged {
         secrets.record_caused(&call, DELETION_STARTED, &arn)?;
     }
     if window == Window::AtOnce {
@@ -103,7 +104,7 @@ fn find(
     id: &SecretId,
     window: Window,
 ) -> Result<Permitted, SecretsError> {
-    // Only apply rejects a secret that is already scheduled for deletion. A check here would reject an SDK's retry.
+    // A secret that is already scheduled for deletion is left to apply.
     let secret = secrets.permitted(
         view,
         call,
@@ -153,12 +154,19 @@ impl Command for DeleteSecretCommand {
                 secret_event::emit(view, &mut writes, at, &account, &record, DELETION_STARTED);
             }
             remove(view, &mut writes, at, &account, &record);
-            return Ok(Applied { writes, reply: DeleteSecretReply { deletion_due_at: at.as_millis() } });
+            let reply = DeleteSecretReply { deletion_due_at: at.as_millis(), is_unchanged: false };
+            return Ok(Applied { writes, reply });
         }
 
         if record.deletion_due_at != 0 {
-            return Err(SecretsError::MarkedForDeletion.into());
+            if !feature_level::is_reached(view, feature_level::REPEATED_DELETIONS) {
+                return Err(SecretsError::MarkedForDeletion.into());
+            }
+            // The first date stays, so that nobody has less time to restore the secret than they were told.
+            let reply = DeleteSecretReply { deletion_due_at: record.deletion_due_at, is_unchanged: true };
+            return Ok(Applied { writes, reply });
         }
+
         let due_at = at.plus_millis(self.window_millis);
         let marked = SecretRecord {
             deleted_at: at.as_millis(),
@@ -170,7 +178,7 @@ impl Command for DeleteSecretCommand {
         tables::put_secret(&mut writes, &account, Some(&record), &marked);
         due::schedule(&mut writes, due_at, &removal(&account, &marked));
         secret_event::emit(view, &mut writes, at, &account, &record, DELETION_STARTED);
-        Ok(Applied { writes, reply: DeleteSecretReply { deletion_due_at: due_at.as_millis() } })
+        Ok(Applied { writes, reply: DeleteSecretReply { deletion_due_at: due_at.as_millis(), is_unchanged: false } })
     }
 }
 
@@ -482,6 +490,21 @@ mod tests {
     }
 
     #[test]
+    fn a_second_deletion_changes_nothing_and_needs_the_feature_level() {
+        let test = TestSecrets::new();
+        test.create("a", "1");
+        let first = test.run(run, request(None, None)).expect("marked");
+        let marked = test.record("a");
+        test.set_time(after_days(1, 0));
+        assert_eq!(test.run(run, request(Some(7), None)).expect_err("not upgraded").code, "InvalidRequestException");
+
+        test.finish_upgrade();
+        assert_eq!(test.run(run, request(Some(7), None)), Ok(first));
+        assert_eq!(test.record("a"), marked);
+        assert_eq!(recorded(&test), [DELETION_STARTED]);
+    }
+
+    #[test]
     fn a_retry_gets_the_first_response() {
         let test = TestSecrets::new();
         test.create("a", "1");
@@ -499,7 +522,7 @@ mod tests {
         let delete = DeleteSecretCommand { account, name, suffix, window_millis: 1 };
         expect!["0a0c31313131323232323333333312016e1a01732001"]
             .assert_eq(&hex::encode(prost::Message::encode_to_vec(&delete)));
-        let reply = DeleteSecretReply { deletion_due_at: 1 };
+        let reply = DeleteSecretReply { deletion_due_at: 1, is_unchanged: false };
         expect!["0801"].assert_eq(&hex::encode(prost::Message::encode_to_vec(&reply)));
         let account = ACCOUNT.to_owned();
         let name = "n".to_owned();

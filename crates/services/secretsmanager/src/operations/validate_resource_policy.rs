@@ -1,11 +1,12 @@
 //! ValidateResourcePolicy: checks a resource policy without attaching it.
 //!
 //! <https://docs.aws.amazon.com/secretsmanager/latest/apireference/API_ValidateResourcePolicy.html>. A malformed policy
-//! is an error, not a validation result.
+//! is an error, not a validation result, unless a statement only lacks its actions.
 
 use crate::secret_id::SecretId;
 use crate::tables::SecretRecord;
 use crate::{SecretsError, SecretsManager};
+use access::policy::{Malformed, PolicyKind};
 use operation::{Call, Conditions};
 use proto::secretsmanager::v1::{ValidateResourcePolicyRequest, ValidateResourcePolicyResponse, ValidationErrorsEntry};
 use state_machine::View;
@@ -22,7 +23,10 @@ pub(crate) async fn run(
     let view = secrets.host.read().await?;
     let secret = find(&secrets, &*view, &call, id.as_ref())?;
     let document = request.resource_policy.unwrap_or_default();
-    let accepted = secrets.accept_policy(&*view, &call, &document)?;
+    let accepted = match secrets.host.accept_policy(&*view, &call, PolicyKind::Resource, &document) {
+        Err(error @ Malformed::NoActions) => return Ok(response(vec![entry("SyntaxCheck", &error)])),
+        accepted => accepted?,
+    };
 
     let mut errors = Vec::new();
     if accepted.policy.is_public() {
@@ -32,10 +36,14 @@ pub(crate) async fn run(
         let changed = record.with_policy(accepted)?;
         match secrets.check_lockout(&*view, &call, PUT, id, &changed, Conditions::NONE) {
             Err(error @ SecretsError::LockedOut) => errors.push(entry("LockOutCheck", &error)),
-            response => response?,
+            checked => checked?,
         }
     }
-    Ok(ValidateResourcePolicyResponse { policy_validation_passed: Some(errors.is_empty()), validation_errors: errors })
+    Ok(response(errors))
+}
+
+fn response(errors: Vec<ValidationErrorsEntry>) -> ValidateResourcePolicyResponse {
+    ValidateResourcePolicyResponse { policy_validation_passed: Some(errors.is_empty()), validation_errors: errors }
 }
 
 /// The secret, if the request names one. The caller also needs the permission to attach the policy.
@@ -55,7 +63,7 @@ fn find(
     Ok(secret)
 }
 
-fn entry(check: &str, error: &SecretsError) -> ValidationErrorsEntry {
+fn entry(check: &str, error: &dyn std::error::Error) -> ValidationErrorsEntry {
     ValidationErrorsEntry { check_name: Some(check.to_owned()), error_message: Some(error.to_string()) }
 }
 
