@@ -72,6 +72,17 @@ def test_a_root_may_be_of_version_1():
     assert imported(**parts(root.issue(), root.certificate))["Issuer"] == "old-root"
 
 
+def test_only_a_self_signed_root_may_lack_basic_constraints():
+    root = self_signed("P-256", extensions=SERVER)
+    assert b"Basic Constraints" not in run("x509 -in root -noout -text", root=root.certificate)
+    assert imported(**parts(root.issue(), root.certificate))["CertificateChain"].encode() == root.certificate
+
+    no_authority = self_signed("P-256", extensions="basicConstraints=CA:FALSE")
+    named_as_its_issuer = ROOT.issue("P-384", "root")
+    for issuer in (no_authority, named_as_its_issuer):
+        assert "do not say that it is a CA" in cause(**parts(issuer.issue(), issuer.certificate))
+
+
 @pytest.mark.parametrize("layout", LAYOUTS)
 def test_the_layout_of_the_files_does_not_count(layout):
     found = imported(**{name: LAYOUTS[layout](text) for name, text in parts(LEAF, CHAIN).items()})
@@ -118,9 +129,9 @@ def test_a_rejected_certificate_or_key_names_the_cause():
 
 
 @pytest.mark.parametrize("layout", LAYOUTS)
-def test_a_full_chain_is_stored_without_the_certificate(layout):
+def test_a_full_chain_is_returned_as_it_was_imported(layout):
     stored = imported(**parts(LEAF, LAYOUTS[layout](LEAF.certificate + CHAIN)))
-    assert stored["CertificateChain"].split() == CHAIN.decode().split()
+    assert stored["CertificateChain"].encode() == LEAF.certificate + CHAIN
 
 
 def test_a_rejected_chain_names_the_cause():

@@ -144,6 +144,14 @@ def test_a_pasted_bundle_replaces_an_imported_certificate(page, acm, files):
     assert "PRIVATE KEY" not in page.run(KEPT)
 
 
+def test_the_files_of_a_full_chain_have_the_certificate_once(page, acm, files, downloaded):
+    full_chain = files["first.pem"] + files["ca.pem"]
+    imported = acm.import_certificate(Certificate=files["first.pem"], PrivateKey=files["first.key"], CertificateChain=full_chain)
+    arn = imported["CertificateArn"]
+    page.open(f"certificates/{arn.rsplit('/', 1)[1]}")
+    assert (downloaded("chain.pem"), downloaded("fullchain.pem")) == (files["ca.pem"], full_chain)
+
+
 def test_a_rejected_import_names_the_file_and_the_cause(page, files, tmp_path):
     for certificate, key, expected in [
         (files["first.der"], files["first.key"], "certificate.txt is not PEM"),

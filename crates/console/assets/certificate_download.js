@@ -12,12 +12,13 @@ import { ask, button, field, h, InputError } from './ui.js';
 const [PASSPHRASE_MIN, PASSPHRASE_MAX] = [4, 128];
 
 /**
- * The certificate and its issuers. ACM returns a certificate that was imported without a chain as its own chain.
+ * The certificate and its issuers. The chain of an imported certificate can start with the certificate itself.
  * @param {Texts} texts
  */
 export function pemFiles({ Certificate, CertificateChain = '' }) {
   const certificate = `${Certificate.trim()}\n`;
-  const chain = ['', Certificate.trim()].includes(CertificateChain.trim()) ? '' : `${CertificateChain.trim()}\n`;
+  const issuers = CertificateChain.replace(Certificate.trim(), '').trim();
+  const chain = issuers ? `${issuers}\n` : '';
   return { certificate, chain, fullChain: certificate + chain };
 }
 

@@ -218,9 +218,14 @@ impl<'a> Certificate<'a> {
             || normalized_attributes(named).is_some_and(|named| Some(named) == normalized_attributes(subject))
     }
 
-    /// Whether it may issue certificates. A root of version 1 has no extension that could say so.
+    /// Whether it may be an issuer in an imported chain. As in AWS, a root needs no basic constraints.
     pub(crate) fn is_authority(&self) -> bool {
-        self.x509.is_ca() || (self.version() == 1 && self.names_as_issuer(self))
+        match self.x509.basic_constraints() {
+            Ok(Some(constraints)) => constraints.value.ca,
+            // A root of version 1 can be so old that its signature on itself cannot be verified here.
+            Ok(None) => self.names_as_issuer(self) && (self.version() == 1 || self.verify(self).is_ok()),
+            Err(_) => false,
+        }
     }
 
     /// Verifies its signature with the key of `issuer`.

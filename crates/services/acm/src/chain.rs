@@ -7,6 +7,15 @@ use crate::certificate::Certificate;
 use crate::limits::CHAIN_CERTIFICATES_MAX;
 use pki::Unverified;
 
+/// Returns a chain without the certificate itself. certbot's `fullchain.pem` starts with it, and so does GetCertificate's chain for a
+/// certificate that has none. All are in DER.
+pub(crate) fn issuers<'a>(certificate: &[u8], chain: &'a [Vec<u8>]) -> &'a [Vec<u8>] {
+    match chain {
+        [first, rest @ ..] if first == certificate => rest,
+        _ => chain,
+    }
+}
+
 /// Checks that each certificate of the chain has issued the one before it. Without a chain, only a certificate that names itself as its
 /// issuer can be verified. `first_index` is the place of the first issuer in the caller's file, for errors.
 pub(crate) fn check(certificate: &Certificate<'_>, chain: &[Vec<u8>], first_index: usize) -> Result<(), AcmError> {

@@ -6,7 +6,7 @@ use crate::operations::get_certificate::check_issued;
 use crate::private_key::KeyPermit;
 use crate::tables::state::{FollowCertificateCommand, RecordExportCommand};
 use crate::tables::{self, CertificateRecord};
-use crate::{Acm, AcmError};
+use crate::{Acm, AcmError, chain};
 use crypto::Secret;
 use operation::{Call, Fault};
 use proto::acm::v1::CertificateType;
@@ -45,7 +45,8 @@ impl Acm {
         let call = Call::by_service("acm", &cluster::region(&*view), account, now);
         let private_key = self.open_key(&*view, &call, &KeyPermit::of_configuration(arn), &key).await?;
         let version = record.version();
-        let chain = [vec![record.certificate], key.chain].concat();
+        let issuers = chain::issuers(&record.certificate, &key.chain);
+        let chain = [vec![record.certificate], issuers.to_vec()].concat();
         Ok(Some(NodeCertificate { version, chain, private_key }))
     }
 

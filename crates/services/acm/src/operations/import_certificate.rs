@@ -82,16 +82,13 @@ impl Import {
             return Err(AcmError::validation("The private key does not match the public key of the certificate."));
         }
 
-        let mut chain = match request.certificate_chain {
+        let chain = match request.certificate_chain {
             Some(text) => pem::parse(&text).map_err(|cause| chain::not_pem(&cause.0))?,
             None => vec![],
         };
-        // certbot's fullchain.pem starts with the certificate. So does GetCertificate's chain for a certificate that has none.
-        let is_full_chain = chain.first() == Some(&der);
-        if is_full_chain {
-            chain.remove(0);
-        }
-        chain::check(&certificate, &chain, usize::from(is_full_chain))?;
+        // The chain is stored as it is given. Ansible compares it with that of GetCertificate, and imports again if they differ.
+        let issuers = chain::issuers(&der, &chain);
+        chain::check(&certificate, issuers, chain.len() - issuers.len())?;
         Ok(Self { certificate: der, key, chain, tags, algorithm })
     }
 

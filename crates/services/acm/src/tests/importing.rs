@@ -5,6 +5,7 @@ use crate::limits::{CHAIN_CERTIFICATES_MAX, LISTED_NAMES_MAX, OCSP_URL_CHARS_MAX
 use crate::operations::import_certificate;
 use crate::tests::{ACCOUNT, Issuer, OTHER_ACCOUNT, TestAcm};
 use expect_test::{Expect, expect};
+use futures::executor::block_on;
 use operation::Call;
 use proto::acm::v1::{
     CertificateStatus, CertificateType, ImportCertificateRequest, ImportCertificateResponse, KeyAlgorithm, Tag,
@@ -13,7 +14,7 @@ use rcgen::CustomExtension;
 use rcgen::ExtendedKeyUsagePurpose::{ClientAuth, CodeSigning, ServerAuth};
 use rcgen::KeyUsagePurpose::{DigitalSignature, KeyAgreement, KeyEncipherment};
 use serde_json::json;
-use state_machine::Timestamp;
+use state_machine::{Arn, Timestamp};
 
 const NAME: &str = "www.example.com";
 
@@ -37,6 +38,18 @@ fn a_certificate_is_imported_and_read_again() {
     let got = test.acm(ACCOUNT, "GetCertificate", json!({"CertificateArn": arn})).expect("got");
     assert_eq!(got["Certificate"].as_str().map(str::trim), Some(server.pem.replace("\r\n", "\n").trim()));
     assert_eq!(got["CertificateChain"].as_str().expect("a chain").matches("BEGIN").count(), 2);
+}
+
+#[test]
+fn a_node_presents_the_certificate_of_a_full_chain_once() {
+    let test = TestAcm::new();
+    let root = Issuer::root();
+    let server = root.server(NAME, &[DigitalSignature]);
+    let arn: Arn = test.import(server.import(&[&server, &root])).expect("imported").parse().expect("an ARN");
+
+    let presented = block_on(test.service().node_certificate(&arn, 0, test.now())).expect("found");
+    let expected = crate::pem::read([server.pem.as_str(), root.pem.as_str()].concat().as_bytes());
+    assert_eq!(presented.map(|certificate| certificate.chain), expected);
 }
 
 #[test]
