@@ -1,7 +1,9 @@
 """Private CA accepts the requests and the certificates that OpenSSL produces, and each rejection names its cause."""
 
+import base64
+
 import pytest
-from authorities import create, issue, root, verify
+from authorities import TEMPLATE, create, issue, root, verify
 from openssl_pki import AUTHORITY, LAYOUTS, PSS, key, request, run, self_signed, version_1
 from wires import Aws, refusal
 
@@ -57,6 +59,70 @@ def test_a_rejected_request_names_the_cause(top):
     ]:
         code, message = refusal(issue, wire=WIRE, authority=top, csr=csr)
         assert code == "MalformedCSRException" and expected in message, message
+
+
+@pytest.mark.parametrize(("names", "expected"), [
+    ("3000", "must not be empty"),
+    ("3002 8200", "must not be empty"),
+    ("3003 820120", "must not be empty"),
+    ("3005 820161 8600", "must not be empty"),
+    ("3004 a4023000", "must not be empty"),
+    ("3005 8203610062", "NUL"),
+    ("3005 8103610062", "NUL"),
+    ("3005 8603610062", "NUL"),
+    ("300d a00b 06022a03 a005 0c03610062", "NUL"),
+    ("3012 a410 300e 310c 300a 0603550403 0c03610062", "NUL"),
+    ("3005 87030a0000", "4 or 16 bytes"),
+    ("616263", "not valid DER"),
+    ("308103 820161", "not valid DER"),
+    ("3003 820161 00", "not valid DER"),
+    ("3004 8202c3a9", "not valid DER"),
+], ids=[
+    "no names", "empty DNS name", "blank DNS name", "empty second name", "empty directory name", "NUL in a DNS name",
+    "NUL in an e-mail address", "NUL in a URI", "NUL in an other name", "NUL in a directory name", "short IP address",
+    "plain text", "long form of a length", "trailing byte", "not ASCII",
+])
+def test_malformed_alternative_names_are_not_signed(top, names, expected):
+    der = bytes.fromhex(names)
+    in_request = {"csr": request(key("P-256"), options=f"-addext subjectAltName=DER:{der.hex()}")}
+    custom = {"ObjectIdentifier": "2.5.29.17", "Value": base64.b64encode(der).decode()}
+    for members in (in_request, passed_through(Extensions={"CustomExtensions": [custom]})):
+        code, message = refusal(issue, wire=WIRE, authority=top, **members)
+        assert code == "InvalidArgsException" and expected in message, message
+
+
+def passed_through(**added):
+    """Returns the arguments of `issue` for a valid signing request with this ApiPassthrough."""
+    return {"csr": request(key("P-256")), "TemplateArn": TEMPLATE.format("EndEntityCertificate_APIPassthrough"), "ApiPassthrough": added}
+
+
+@pytest.mark.parametrize(("added", "expected"), [
+    ({"Extensions": {"SubjectAlternativeNames": [{"DnsName": ""}]}}, "must not be empty"),
+    ({"Extensions": {"SubjectAlternativeNames": [{"DnsName": "bank.example\0.other.example"}]}}, "NUL"),
+    ({"Subject": {"CommonName": "bank.example\0.other.example"}}, "NUL"),
+], ids=["empty", "NUL", "NUL in the subject"])
+def test_malformed_names_of_the_api_are_not_signed(top, added, expected):
+    code, message = refusal(issue, wire=WIRE, authority=top, **passed_through(**added))
+    assert code == "InvalidArgsException" and expected in message, message
+
+
+def test_each_kind_of_alternative_name_of_openssl_is_signed(top, tmp_path):
+    names = "DNS:*.example.com,email:a@example.com,URI:spiffe://a/b,IP:10.0.0.1,IP:::1,RID:1.2.3,otherName:msUPN;UTF8:a@example.com"
+    issued = issue(WIRE, top, request(key("P-256"), options=f"-addext subjectAltName={names}"))
+    assert verify(tmp_path, issued) == "www.example.com"
+    assert b"UPN::a@example.com" in run("x509 -in leaf -noout -ext subjectAltName", leaf=issued["Certificate"].encode())
+
+
+@pytest.mark.parametrize("usage", ["digitalSignature,cRLSign", "DER:0500"], ids=["other usages", "undecodable"])
+def test_each_key_usage_in_the_chain_of_an_authority_needs_key_cert_sign(subordinate, usage):
+    arn, csr = subordinate
+    restricted = f"{AUTHORITY}\nkeyUsage=critical,{usage}"
+    for of_root, of_subordinate in [(AUTHORITY, restricted), (restricted, AUTHORITY)]:
+        outside = self_signed("P-256", extensions=of_root)
+        certificate = outside.sign(csr, f"{of_subordinate}\nauthorityKeyIdentifier=none")
+        code, message = refusal(WIRE.pca.ImportCertificateAuthorityCertificate, CertificateAuthorityArn=arn,
+                                Certificate=certificate, CertificateChain=outside.certificate)
+        assert code == "MalformedCertificateException" and "keyCertSign" in message, message
 
 
 @pytest.mark.parametrize(("kind", "own_options", "options"), [("rsa", PSS, PSS), ("rsa", "-sha1", ""), ("ed25519", "", "")])

@@ -8,7 +8,7 @@ use der::Decode;
 use der::asn1::ObjectIdentifier;
 use der::oid::AssociatedOid;
 use x509_cert::ext::Extension;
-use x509_cert::ext::pkix::{self, NameConstraints, SubjectKeyIdentifier};
+use x509_cert::ext::pkix::{self, KeyUsage, NameConstraints, SubjectKeyIdentifier};
 use x509_cert::name::Name;
 use x509_cert::time::Time;
 
@@ -130,6 +130,22 @@ impl Certificate {
             is_authority: constraints.ca,
             path_length: constraints.path_len_constraint,
         })
+    }
+
+    /// Whether its key usage allows signatures on certificates.
+    pub fn may_sign_certificates(&self) -> bool {
+        self.allows(KeyUsage::key_cert_sign)
+    }
+
+    /// Whether its key usage allows signatures on revocation lists.
+    pub fn may_sign_revocation_lists(&self) -> bool {
+        self.allows(KeyUsage::crl_sign)
+    }
+
+    /// Without the extension, every usage is allowed (RFC 5280, 6.1.4). If it cannot be decoded, none is.
+    fn allows(&self, has_usage: fn(&KeyUsage) -> bool) -> bool {
+        let is_restricted = self.extensions().iter().any(|extension| extension.extn_id == KeyUsage::OID);
+        !is_restricted || self.extension::<KeyUsage>().is_some_and(|(_, usage)| has_usage(&usage))
     }
 
     /// The names that it may certify, if it is an authority's; `None` for any.

@@ -4,6 +4,7 @@
 
 use crate::extension::{authority_key, basic_constraints, extended_key_usage, key_usage, of_api, subject_key};
 use crate::name::identifier;
+use crate::name_check::check_names;
 use crate::{Malformed, PublicKey, Request, SigningAlgorithm, Template, Unsigned, subject};
 use der::asn1::{ObjectIdentifier, Uint};
 use der::oid::AssociatedOid;
@@ -81,6 +82,8 @@ impl Content<'_> {
         };
 
         let mut extensions = self.extensions()?;
+        check_names(&subject, &extensions)?;
+
         let names = extensions.iter_mut().find(|extension| extension.extn_id == SubjectAltName::OID);
         match names {
             // Without a subject, the alternative names must be critical (RFC 5280, 4.2.1.6).

@@ -38,8 +38,8 @@ pub struct RevocationList<'a> {
     pub this_update: u64,
     /// When the next one is there.
     pub next_update: u64,
-    /// The URL in the certificates of a partition, if the list has only these.
-    pub partition: Option<&'a str>,
+    /// If the list has only one partition, the URLs by which its certificates name it. Empty for a complete list.
+    pub partition_urls: &'a [String],
     /// The revoked certificates.
     pub revoked: &'a [Revoked],
 }
@@ -83,10 +83,13 @@ impl RevocationList<'_> {
             (&key_id).to_extension(self.issuer, &[])?,
             (&CrlNumber::try_from(self.number)?).to_extension(self.issuer, &[])?,
         ];
-        if let Some(url) = self.partition {
-            let name = GeneralName::UniformResourceIdentifier(Ia5String::new(url)?);
+        if !self.partition_urls.is_empty() {
+            let mut names = Vec::new();
+            for url in self.partition_urls {
+                names.push(GeneralName::UniformResourceIdentifier(Ia5String::new(url)?));
+            }
             let point = IssuingDistributionPoint {
-                distribution_point: Some(DistributionPointName::FullName(vec![name])),
+                distribution_point: Some(DistributionPointName::FullName(names)),
                 only_contains_user_certs: false,
                 only_contains_ca_certs: false,
                 only_some_reasons: None,

@@ -10,6 +10,7 @@ mod crl;
 mod extension;
 mod general_name;
 mod name;
+mod name_check;
 mod name_constraints;
 pub mod ocsp;
 mod pem_reader;

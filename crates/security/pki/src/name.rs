@@ -94,7 +94,7 @@ fn canonical_attribute(attribute: &AttributeTypeAndValue) -> der::Result<Attribu
 }
 
 /// `None` if the value is not a valid string.
-fn decode_string(value: &Any) -> Option<String> {
+pub(crate) fn decode_string(value: &Any) -> Option<String> {
     let bytes = value.value();
     match value.tag() {
         Tag::Utf8String => String::from_utf8(bytes.to_vec()).ok(),

@@ -147,8 +147,7 @@ impl Authority {
     /// The partition of the revocation list that a certificate belongs to; `None` for an authority with one complete list.
     pub fn partition(&self, serial: &[u8]) -> Option<u8> {
         let lists = self.revocation_configuration().crl_configuration.unwrap_or_default();
-        // A random byte of the serial number.
-        (lists.crl_type() == CrlType::Partitioned).then(|| serial.last().copied().unwrap_or_default())
+        (lists.crl_type() == CrlType::Partitioned).then(|| partition_of(serial))
     }
 
     /// The extensions of certificates that name the revocation list and the OCSP responder.
@@ -203,7 +202,7 @@ impl AuthorityRecord {
         if [Status::Active, Status::Disabled].contains(&status) && has_expired() { Status::Expired } else { status }
     }
 
-    fn own_certificate(&self) -> Option<Certificate> {
+    pub(crate) fn own_certificate(&self) -> Option<Certificate> {
         let der = Some(&self.certificate).filter(|der| !der.is_empty())?;
         Some(Certificate::from_der(der).expect("an imported certificate is one"))
     }
@@ -215,6 +214,11 @@ impl AuthorityRecord {
         }
         Err(PcaError::InvalidState("is in the DELETED state and must be restored to complete this action.".to_owned()))
     }
+}
+
+/// The partition of revocation lists that has a certificate: a random byte of its serial number.
+pub(crate) fn partition_of(serial: &[u8]) -> u8 {
+    serial.last().copied().unwrap_or_default()
 }
 
 /// The spec of a key algorithm in KMS's API and in `crypto`. `None` for SM2, which is not supported.

@@ -8,6 +8,12 @@ pub(crate) const AUTHORITIES_MAX: usize = 200;
 pub(crate) const CERTIFICATES_MAX: u64 = 1_000_000;
 /// Replaces [`CERTIFICATES_MAX`] for an authority with partitioned certificate revocation lists (CRLs).
 pub(crate) const CERTIFICATES_PARTITIONED_MAX: u64 = 100_000_000;
+/// Entries of the complete revocation list of an authority that has partitioned lists. Anybody can ask for it, and it is built in memory.
+pub(crate) const COMPLETE_LIST_ENTRIES_MAX: u64 = CERTIFICATES_MAX;
+/// Length of the URL of a revocation list, in bytes. Its host and its directory have at most 253 each.
+pub(crate) const LIST_URL_BYTES_MAX: usize = 600;
+/// Issued certificates that are read to find one that is not the authority's own. Apply depends on it, so a change needs a feature level.
+pub(crate) const OWN_CERTIFICATES_MAX: usize = 100;
 /// How long a request with the same idempotency token is the same request.
 pub(crate) const TOKEN_MILLIS: u64 = 5 * 60 * 1_000;
 /// Days in which a deleted authority can be restored, by default.

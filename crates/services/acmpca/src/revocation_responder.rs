@@ -3,8 +3,9 @@
 //!
 //! <https://docs.aws.amazon.com/privateca/latest/userguide/revocation-setup.html>
 
-use crate::authority::RevocationStatus;
-use crate::{AcmPca, Authority, PcaError, revocation_settings, tables};
+use crate::authority::{RevocationStatus, partition_of};
+use crate::limits::COMPLETE_LIST_ENTRIES_MAX;
+use crate::{AcmPca, Authority, ListAddress, PcaError, revocation_settings, tables};
 use pki::ocsp::{self, Refusal, Status, StatusRequest};
 use pki::{Certificate, Malformed, RevocationList, Revoked};
 use proto::acmpca::v1::{CertificateAuthorityStatus, CrlType};
@@ -20,56 +21,46 @@ impl From<Malformed> for PcaError {
     }
 }
 
-/// The parts of a revocation list's path that can be the id of its authority: the last one, or the one before the partition.
-fn possible_ids(path: &str) -> impl Iterator<Item = &str> {
-    path.trim_end_matches(".crl").split('/').rev().take(2)
-}
-
 impl AcmPca {
-    /// The account of the authority whose revocation list can be at this path.
-    pub fn owner_of_revocation_list(&self, view: &dyn View, path: &str) -> Option<AccountId> {
-        possible_ids(path)
-            .find_map(|id| tables::find_by_id_or_key_hash(view, id.as_bytes()))
-            .map(|(account, _)| account)
+    /// The account of the authority whose revocation list can be at this address.
+    pub fn owner_of_revocation_list(&self, view: &dyn View, address: &ListAddress) -> Option<AccountId> {
+        tables::find_by_id_or_key_hash(view, address.authority_id.as_bytes()).map(|(account, _)| account)
     }
 
-    /// The revocation list (DER) at the path of its URL. `None` if no authority has one there.
+    /// The revocation list (DER) at an address. `None` if no authority has one there.
     ///
     /// # Errors
-    /// [`PcaError::Internal`]
+    /// [`PcaError::Limit`] for a complete list that is too long, and [`PcaError::Internal`].
     pub fn revocation_list(
         &self,
         view: &dyn View,
         region: &Region,
         now: Timestamp,
-        path: &str,
+        address: &ListAddress,
     ) -> Result<Option<Vec<u8>>, PcaError> {
-        let named = possible_ids(path).find_map(|id| self.authority(view, region, id));
-        let Some(authority) = named else { return Ok(None) };
-
-        let configuration = authority.revocation_configuration();
-        let crl_settings = configuration.crl_configuration.clone().unwrap_or_default();
-        let is_partitioned = crl_settings.crl_type() == CrlType::Partitioned;
-        let partition = possible_ids(path).next().and_then(|part| u8::from_str_radix(part, 16).ok());
-        let partition = partition.filter(|_| is_partitioned);
-
-        let url = revocation_settings::list_url(&configuration, region, authority.id(), partition);
-        let path_matches = url.as_ref().is_some_and(|url| url.ends_with(path)) && is_partitioned == partition.is_some();
+        let Some(authority) = self.authority(view, region, &address.authority_id) else { return Ok(None) };
         let Some(certificate) = authority.certificate() else { return Ok(None) };
-        if !path_matches || !publishes_revocations(&authority, now) {
+        let crl_settings = authority.revocation_configuration().crl_configuration.unwrap_or_default();
+        if !crl_settings.enabled() || !publishes_revocations(&authority, now) {
             return Ok(None);
         }
 
         let seconds = now.as_secs();
-        let revoked: Vec<_> = authority
-            .revocations(view)
-            .filter(|revocation| {
-                let is_listed = partition.is_none() || authority.partition(&revocation.serial) == partition;
-                // A certificate stays on the list until a day after it expires.
-                is_listed && revocation.not_after + DAY_SECONDS > seconds
-            })
-            .map(revoked)
-            .collect();
+        let is_partitioned = crl_settings.crl_type() == CrlType::Partitioned;
+        let is_limited = is_partitioned && address.partition.is_none();
+        let mut entries = Vec::new();
+        for revocation in authority.revocations(view) {
+            let is_in_scope = address.partition.is_none_or(|partition| partition == partition_of(&revocation.serial));
+            // A certificate stays on the list until a day after it expires.
+            if !is_in_scope || revocation.not_after + DAY_SECONDS <= seconds {
+                continue;
+            }
+            if is_limited && entries.len() as u64 == COMPLETE_LIST_ENTRIES_MAX {
+                let what = "entries of a complete revocation list".to_owned();
+                return Err(PcaError::Limit { limit: COMPLETE_LIST_ENTRIES_MAX, what });
+            }
+            entries.push(revoked(revocation));
+        }
 
         let list = RevocationList {
             issuer: certificate.subject(),
@@ -77,8 +68,8 @@ impl AcmPca {
             number: now.as_millis(),
             this_update: seconds,
             next_update: seconds + u64::from(crl_settings.expiration_in_days().unsigned_abs()) * DAY_SECONDS,
-            partition: url.as_deref().filter(|_| is_partitioned),
-            revoked: &revoked,
+            partition_urls: &partition_urls(&authority, region, address),
+            revoked: &entries,
         };
         let unsigned = list.unsigned(authority.algorithm())?;
         self.sign(view, region, &authority, None, unsigned).map(Some)
@@ -122,6 +113,22 @@ impl AcmPca {
             .and_then(|signed| Ok(ocsp::successful(signed)?));
         signed.map_err(|_| Refusal::Internal)
     }
+}
+
+/// The URLs that a partition states as its own. A client accepts it only if one of them is in its certificate (RFC 5280, 6.3.3).
+///
+/// The configured URL is that of new certificates, whichever name or proxy the client has used. The requested one serves certificates
+/// from earlier settings. It ends with the authority's id and the partition, so it cannot claim the certificates of another list.
+fn partition_urls(authority: &Authority, region: &Region, address: &ListAddress) -> Vec<String> {
+    if address.partition.is_none() {
+        return Vec::new();
+    }
+
+    let configuration = authority.revocation_configuration();
+    let configured = revocation_settings::list_url(&configuration, region, authority.id(), address.partition);
+    let mut urls: Vec<String> = configured.into_iter().chain([address.url.clone()]).collect();
+    urls.dedup();
+    urls
 }
 
 /// True if an authority still publishes revocations. A disabled one does.

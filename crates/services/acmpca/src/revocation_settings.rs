@@ -6,9 +6,7 @@
 use crate::PcaError;
 use crate::tables::AuthorityRecord;
 use prost::Message as _;
-use proto::acmpca::v1::{
-    CrlConfiguration, CrlType, OcspConfiguration, RevocationConfiguration, RevocationReason, S3ObjectAcl,
-};
+use proto::acmpca::v1::{CrlConfiguration, OcspConfiguration, RevocationConfiguration, RevocationReason, S3ObjectAcl};
 use state_machine::Region;
 use std::net::Ipv4Addr;
 
@@ -105,7 +103,6 @@ pub(crate) fn list_url(
     let host = crl.custom_cname.clone().filter(|name| !name.is_empty()).unwrap_or_else(bucket);
     let directory = crl.custom_path.as_deref().map_or("crl", |path| path.trim_matches('/'));
     let directory = if directory.is_empty() { String::new() } else { format!("{directory}/") };
-    let partition = partition.filter(|_| crl.crl_type() == CrlType::Partitioned);
     let partition = partition.map(|partition| format!("/{partition:02x}")).unwrap_or_default();
     Some(format!("http://{host}/{directory}{authority_id}{partition}.crl"))
 }
@@ -183,7 +180,6 @@ mod tests {
         let named = CrlConfiguration {
             custom_cname: Some("crl.example.com".to_owned()),
             custom_path: Some("a/b".to_owned()),
-            crl_type: Some(CrlType::Partitioned.into()),
             ..crl()
         };
         assert_eq!(url(named, Some(10)).as_deref(), Some("http://crl.example.com/a/b/id/0a.crl"));

@@ -2,7 +2,7 @@
 //! rely on TLS to do so. Both are signed by their CA.
 
 use crate::base::limits;
-use acmpca::AcmPca;
+use acmpca::{AcmPca, ListAddress};
 use async_trait::async_trait;
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
@@ -35,16 +35,17 @@ async fn turn_of(owner: AccountId) -> Result<Place<AccountId>, Fault> {
 }
 
 impl RevocationSite {
-    /// The revocation list at a path; `None` if there is none.
-    async fn list(&self, path: &str) -> Result<Option<Vec<u8>>, Fault> {
-        let owner = self.pca.owner_of_revocation_list(&*self.host.read().await?, path);
+    /// The revocation list at a URL; `None` if there is none.
+    async fn list(&self, url: &str) -> Result<Option<Vec<u8>>, Fault> {
+        let Some(address) = ListAddress::parse(url) else { return Ok(None) };
+        let owner = self.pca.owner_of_revocation_list(&*self.host.read().await?, &address);
         let Some(owner) = owner else { return Ok(None) };
 
         let _turn = turn_of(owner).await?;
         // Read again, because the wait for the turn can be long.
         let view = self.host.read().await?;
         let now = cluster::time(&*view, self.clock.now());
-        Ok(self.pca.revocation_list(&*view, &self.region, now, path)?)
+        Ok(self.pca.revocation_list(&*view, &self.region, now, &address)?)
     }
 
     async fn status(&self, request: &[u8]) -> Result<Vec<u8>, Fault> {
@@ -62,7 +63,7 @@ impl Site for RevocationSite {
 
     async fn respond(&self, request: SiteRequest) -> SiteResponse {
         if request.method != Method::POST && request.path.ends_with(".crl") {
-            let found = self.list(&request.path).await;
+            let found = self.list(&format!("{}/{}", request.url, request.path)).await;
             let found = found.and_then(|list| list.ok_or_else(|| not_found("There is no such revocation list.")));
             return response("GetRevocationList", "application/pkix-crl", found);
         }

@@ -5,15 +5,18 @@
 use crate::authority_arn::AuthorityArn;
 use crate::limits::{CHAIN_BYTES_MAX, CHAIN_CERTIFICATES_MAX};
 use crate::tables::state::ImportAuthorityCertificateCommand;
-use crate::{AcmPca, Authority, PcaError, tables};
+use crate::{AcmPca, Authority, PcaError, renewal, tables};
 use operation::{Call, Conditions};
 use pki::{Certificate, Request, Unverified};
 use proto::acmpca::v1::{
     CertificateAuthorityStatus as Status, ImportCertificateAuthorityCertificateRequest,
     ImportCertificateAuthorityCertificateResponse,
 };
-use state_machine::{Applied, Command, Refusal, Timestamp, View, kind};
+use state_machine::{Applied, Command, Refusal, Timestamp, View, feature_level, kind};
 use std::sync::Arc;
+
+/// From this feature level on, apply repeats the check of a renewed certificate.
+const CHECKS_RENEWALS: u32 = 4;
 
 /// The extensions that may be critical in the certificate of an authority and above.
 const CRITICAL: [&str; 13] = [
@@ -50,6 +53,7 @@ pub(crate) async fn run(
         crate::trust_anchors::check_import(view, &call, authority)?;
         check_state(authority.status(call.time(view)))?;
         check(authority, &certificate, &chain, call.time(view))?;
+        renewal::check(view, &name.account, &authority.record, &certificate, call.time(view))?;
         Ok(ImportAuthorityCertificateCommand {
             account: name.account.to_string(),
             authority_id: name.id.clone(),
@@ -143,6 +147,9 @@ fn check_authority(certificate: &Certificate, now: Timestamp) -> Result<(), PcaE
     if !certificate.basic_constraints().is_some_and(|constraints| constraints.is_critical && constraints.is_authority) {
         return malformed("The basic constraints must be critical, and say that the certificate is a CA's.");
     }
+    if !certificate.may_sign_certificates() {
+        return malformed("The key usage of a CA's certificate must have keyCertSign.");
+    }
 
     let mut critical = certificate.extensions().iter().filter(|extension| extension.critical);
     if let Some(unknown) = critical.find(|extension| !CRITICAL.contains(&extension.extn_id.to_string().as_str())) {
@@ -166,6 +173,13 @@ impl Command for ImportAuthorityCertificateCommand {
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         tables::change(view, &self.account, &self.authority_id, |record, _| {
             check_state(record.status_at(at))?;
+            if feature_level::is_reached(view, CHECKS_RENEWALS) {
+                // The authority may have issued its first certificate since the decision. The next one has the error for the caller.
+                let account = self.account.parse().expect("a command names an account");
+                let renewed = Certificate::from_der(&self.certificate).expect("an imported certificate is one");
+                renewal::check(view, &account, record, &renewed, at).map_err(|_| PcaError::Changed)?;
+            }
+
             record.certificate = self.certificate;
             record.chain = self.chain;
             // A disabled authority stays disabled.

@@ -1,10 +1,12 @@
 //! Revocation lists and OCSP, which anybody can ask for.
 
-use super::kit::{ACCOUNT, TestPca};
-use crate::Authority;
+use super::kit::{ACCOUNT, TestPca, csr, parsed};
+use crate::tables::state::ImportAuthorityCertificateCommand;
+use crate::{Authority, ListAddress, PcaError};
+use operation::ServiceError as _;
 use pki::ocsp::Refusal;
 use serde_json::json;
-use state_machine::{Key, Region, Table};
+use state_machine::{Command as _, Key, Region, Table};
 
 /// A DER-encoded OCSP request (RFC 6960) for a certificate of an unknown CA.
 fn unknown_certificate() -> Vec<u8> {
@@ -41,14 +43,14 @@ fn a_request_reads_no_authority_but_the_one_that_it_names() {
     let id = root.rsplit('/').next().expect("an id");
 
     // A CRL is found by the CA's id in its path.
-    for (path, is_there) in [(format!("crl/{id}.crl"), true), (format!("{id}/0a.crl"), false), ("a.crl".into(), false)]
-    {
-        let list = pca.revocation_list(&tables, &region, test.now(), &path).expect("answered");
+    let address = |path: &str| ListAddress::parse(&format!("http://lists/{path}")).expect("the URL of a list");
+    for (path, is_there) in [(format!("crl/{id}.crl"), true), (format!("{id}/0a.crl"), true), ("a.crl".into(), false)] {
+        let list = pca.revocation_list(&tables, &region, test.now(), &address(&path)).expect("answered");
         assert_eq!(list.is_some(), is_there, "{path}");
     }
-    let owner = pca.owner_of_revocation_list(&tables, &format!("crl/{id}.crl"));
+    let owner = pca.owner_of_revocation_list(&tables, &address(&format!("crl/{id}.crl")));
     assert_eq!(owner, ACCOUNT.parse().ok());
-    assert_eq!(pca.owner_of_revocation_list(&tables, "crl/a.crl"), None);
+    assert_eq!(pca.owner_of_revocation_list(&tables, &address("crl/a.crl")), None);
 
     // OCSP finds a CA by a hash of its public key.
     let response = pca.certificate_status(&tables, &region, test.now(), &unknown_certificate());
@@ -57,4 +59,30 @@ fn a_request_reads_no_authority_but_the_one_that_it_names() {
     for hash in certificate.expect("an active authority").public_key().hashes() {
         assert_eq!(Authority::find_by_id_or_key_hash(&tables, &region, &hash).expect("named").arn(), root);
     }
+}
+
+/// Applies the import of a root's certificate with another subject, without committing it.
+fn apply_renaming(test: &TestPca, root: &str) -> Result<(), PcaError> {
+    let other_subject = json!({"ApiPassthrough": {"Subject": {"CommonName": "renamed"}}});
+    let renamed = test.issue(root, &test.csr_of(root), "RootCACertificate_APIPassthrough", other_subject);
+    let (renamed, _) = parsed(&renamed.expect("issued"));
+    let command = ImportAuthorityCertificateCommand {
+        account: ACCOUNT.to_owned(),
+        authority_id: root.rsplit('/').next().expect("an id").to_owned(),
+        certificate: renamed.der().to_vec(),
+        chain: Vec::new(),
+    };
+    command.apply(test.now(), &test.tables()).map(drop).map_err(|refusal| PcaError::of_refusal(&refusal))
+}
+
+#[test]
+fn from_the_feature_level_on_apply_rejects_another_subject_after_an_issue() {
+    let test = TestPca::new();
+    let root = test.root();
+    test.issue(&root, &csr("a"), "EndEntityCertificate", json!({})).expect("issued");
+    assert_eq!(apply_renaming(&test, &root), Ok(()), "as on a node of 0.3.0");
+
+    test.finish_upgrade();
+    assert_eq!(apply_renaming(&test, &root), Err(PcaError::Changed));
+    assert_eq!(apply_renaming(&test, &test.root()), Ok(()), "this root has issued only its own certificates");
 }
