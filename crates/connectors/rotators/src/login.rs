@@ -122,9 +122,9 @@ fn servers(list: &str) -> Result<Vec<(String, u16)>, String> {
     Ok(servers)
 }
 
-/// Returns the members of a JSON object as they are written. `Value` would round their numbers.
+/// Returns the members of a JSON object as they are written, after any byte order mark. `Value` would round their numbers.
 fn members(document: &str) -> Option<BTreeMap<String, &RawValue>> {
-    serde_json::from_str(document).ok()
+    serde_json::from_str(document.trim_start_matches('\u{feff}')).ok()
 }
 
 /// Replaces the value of a member, and keeps every other byte.
@@ -162,9 +162,11 @@ mod tests {
     fn a_new_password_keeps_every_other_byte() {
         let before = r#" { "id": 12345678901234567890123, "v": [1.10, 1e3], "v": "\u00e9\/", "engine": "postgres",
             "host": "db", "username": "\u0061pp", "old": {"password": "1"}, "password" : "#;
-        let login = parse(&format!("{before}\"1\" }}\r\n")).expect("a login");
-        let next = login.with("app", "a\"b");
-        assert_eq!(String::from_utf8_lossy(next.expose_secret()), format!("{before}\"a\\\"b\" }}\r\n"));
+        for mark in ["", "\u{feff}"] {
+            let login = parse(&format!("{mark}{before}\"1\" }}\r\n")).expect("a login");
+            let next = login.with("app", "a\"b");
+            assert_eq!(String::from_utf8_lossy(next.expose_secret()), format!("{mark}{before}\"a\\\"b\" }}\r\n"));
+        }
     }
 
     #[test]

@@ -79,9 +79,14 @@ async fn generate(account: &Account, mut password_options: Map<String, Value>) -
     with_member(&template, &key, &password).map(Value::String).context("SecretStringTemplate is not a JSON object")
 }
 
+/// Returns the members of a JSON object as they are written. It can begin with a byte order mark.
+fn written_members(object: &str) -> Option<BTreeMap<String, &RawValue>> {
+    serde_json::from_str(object.trim_start_matches('\u{feff}')).ok()
+}
+
 /// Sets a member of a JSON object, and keeps every other byte. `Value` would round its numbers.
 pub(super) fn with_member(object: &str, name: &str, value: &Value) -> Option<String> {
-    let members: BTreeMap<String, &RawValue> = serde_json::from_str(object).ok()?;
+    let members = written_members(object)?;
     if let Some(written) = members.get(name).map(|written| written.get()) {
         // A `RawValue` is a slice of `object`, so the difference of the addresses is its offset.
         let start = written.as_ptr().addr() - object.as_ptr().addr();
@@ -95,7 +100,7 @@ pub(super) fn with_member(object: &str, name: &str, value: &Value) -> Option<Str
 
 /// Removes a member of a JSON object. The other values keep their bytes.
 pub(super) fn without_member(object: &str, name: &str) -> Option<String> {
-    let members: BTreeMap<String, &RawValue> = serde_json::from_str(object).ok()?;
+    let members = written_members(object)?;
     if !members.contains_key(name) {
         return Some(object.to_owned());
     }
@@ -236,6 +241,7 @@ mod tests {
             ("{}", Some(r#"{"p":"x"}"#)),
             (r#"{"id": 1.10, "a": {"p": 1}} "#, Some(r#"{"id": 1.10, "a": {"p": 1},"p":"x"} "#)),
             (r#"{"p": null, "id": 1e3}"#, Some(r#"{"p": "x", "id": 1e3}"#)),
+            ("\u{feff}{\"p\": 1}", Some("\u{feff}{\"p\": \"x\"}")),
             ("[{}]", None),
         ] {
             assert_eq!(with_member(object, "p", &json!("x")).as_deref(), expected, "{object}");

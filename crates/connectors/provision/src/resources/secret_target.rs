@@ -63,7 +63,7 @@ async fn read(account: &Account, secret: &str) -> Result<Option<String>> {
 pub(super) async fn find(account: &Account, wanted: &Wanted<'_>, secret: &str) -> Result<Option<Found>> {
     let Some(secret_value) = read(account, secret).await? else { return Ok(None) };
     let target = wanted.request(&TARGET);
-    let secret_value: Value = serde_json::from_str(&secret_value).unwrap_or_default();
+    let secret_value: Value = serde_json::from_str(secret_value.trim_start_matches('\u{feff}')).unwrap_or_default();
     let is_attached = target.len() == TARGET.len()
         && connection_members(&target)?.iter().all(|(name, value)| secret_value[name] == *value);
     let has_surplus = target_members(&wanted.previous).any(|name| {
