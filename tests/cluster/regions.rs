@@ -242,13 +242,26 @@ async fn check_foreign_resources_rejected(caller: &JsonClient, region: &str, res
          or a resource-based policy explicitly denies access"
     );
     let parameter = format!("arn:aws:ssm:{region}:{account}:parameter/wall");
+    let wrong_region = format!("Incorrect region in: {parameter}");
     for (service, operation, body, code, message) in [
         ("kms", "DescribeKey", json!({"KeyId": key_arn}), "NotFoundException", invalid_arn.as_str()),
         ("kms", "Encrypt", json!({"KeyId": key_arn, "Plaintext": "YQ=="}), "NotFoundException", &invalid_arn),
-        ("kms", "Decrypt", json!({"KeyId": key_arn, "CiphertextBlob": ciphertext}), "NotFoundException", &invalid_arn),
+        (
+            "kms",
+            "Decrypt",
+            json!({"KeyId": key_arn, "CiphertextBlob": ciphertext}),
+            "AccessDeniedException",
+            &no_such_key,
+        ),
         ("kms", "Decrypt", json!({"CiphertextBlob": ciphertext}), "AccessDeniedException", &no_such_key),
         ("kms", "DisableKey", json!({"KeyId": key_arn}), "NotFoundException", &invalid_arn),
-        ("ssm", "GetParameter", json!({"Name": parameter, "WithDecryption": true}), "ParameterNotFound", ""),
+        (
+            "ssm",
+            "GetParameter",
+            json!({"Name": parameter, "WithDecryption": true}),
+            "ValidationException",
+            &wrong_region,
+        ),
         (
             "secretsmanager",
             "GetSecretValue",

@@ -57,6 +57,7 @@ def test_the_key_is_told_as_it_was_given(wire, unique, world):
     ([{"Key": "Type", "Option": "Equals", "Values": ["StringList", "SecureString"]}],
      ["deep/default", "deep/secret", "list"]),
     ([{"Key": "Name", "Option": "Contains", "Values": ["eep/s"]}], ["deep/secret"]),
+    ([{"Key": "Name", "Option": "Contains", "Values": ["EEP/s"]}], ["deep/secret"]),
     ([{"Key": "Tier", "Values": ["Advanced"]}], ["big"]),
     ([{"Key": "KeyId", "Values": ["alias/aws/ssm"]}], ["deep/default"]),
     ([{"Key": "DataType", "Values": ["text"]}, {"Key": "Tier", "Values": ["Advanced"]}], ["big"]),

@@ -2,6 +2,7 @@
 
 import datetime
 
+import identities
 import pytest
 from wires import ACCOUNT, REGION, code_of, flatten, refusal
 
@@ -69,10 +70,28 @@ def test_names_differ_in_case(wire, unique):
     ("ümlaut", "ValidationException"), ("", "ValidationException"), ("a:b", "ValidationException"),
     ("aws-x", "ValidationException"), ("/AWSx", "ValidationException"), ("ssm-x", "ValidationException"),
     ("/SSM/x", "ValidationException"), ("/aws/x", "AccessDeniedException"), ("x" * 1012, "ValidationException"),
-    ("/" + "/".join("abcdefghijklmnop"), "HierarchyLevelLimitExceededException"),
+    ("/" + "/".join("abcdefghijklmnopq"), "HierarchyLevelLimitExceededException"),
 ])
 def test_names_that_are_refused(wire, name, code):
     assert code_of(put, wire=wire, name=name) == code
+
+
+def test_a_name_has_16_levels_below_a_path_of_15(wire, unique):
+    path = f"/{unique}" + "/level" * 14
+    put(wire, f"{path}/name")
+    assert value_of(wire, f"{path}/name") == "v"
+    assert [found["Name"] for found in wire.ssm.GetParametersByPath(Path=path)["Parameters"]] == [f"{path}/name"]
+
+
+@pytest.mark.parametrize("resource, fault", [
+    (f"ssm:eu-north-1:{ACCOUNT}:parameter", "Incorrect region"),
+    (f"ssm:{REGION}:{ACCOUNT}:document", "Incorrect resource type document"),
+])
+def test_an_arn_of_another_region_or_type_is_invalid(wire, unique, resource, fault):
+    put(wire, f"/{unique}")
+    arn = f"arn:aws:{resource}/{unique}"
+    assert refusal(wire.ssm.GetParameter, Name=arn) == ("ValidationException", f"{fault} in: {arn}")
+    assert wire.ssm.GetParameters(Names=[arn])["InvalidParameters"] == [arn]
 
 
 def test_names_that_are_not_looked_up(wire):
@@ -184,6 +203,46 @@ def test_lists_of_names(wire, operation, names):
     assert code_of(getattr(wire.ssm, operation), Names=names) == "ValidationException"
 
 
+@pytest.mark.parametrize("malformed", ["bad name", "/a//b", "a/b", "/level" * 17])
+def test_a_malformed_name_is_listed_and_fails_no_other(wire, unique, malformed):
+    name = f"/many/{unique}"
+    put(wire, name)
+    read = wire.ssm.GetParameters(Names=[malformed, name])
+    assert ([found["Name"] for found in read["Parameters"]], read["InvalidParameters"]) == ([name], [malformed])
+
+    assert wire.ssm.DeleteParameters(Names=[malformed])["InvalidParameters"] == [malformed]
+    assert wire.ssm.DeleteParameters(Names=[malformed, name]) == {"DeletedParameters": [name], "InvalidParameters": [malformed]}
+    assert code_of(wire.ssm.GetParameter, Name=name) == "ParameterNotFound"
+
+
+@pytest.mark.parametrize("operation", ["GetParameters", "DeleteParameters"])
+def test_a_malformed_name_lets_nobody_past_a_deny(wire, unique, operation):
+    name = f"/denied/{unique}"
+    put(wire, name)
+    iam = identities.service()
+    iam.CreateUser(UserName=unique)
+    call = getattr(identities.signer(iam, unique).ssm, operation)
+    assert code_of(call, Names=["bad name"]) == "AccessDeniedException"
+
+    deny = identities.policy("ssm:*", "Deny", f"arn:aws:ssm:{REGION}:{ACCOUNT}:parameter{name}")
+    iam.PutUserPolicy(UserName=unique, PolicyName="deny", PolicyDocument=deny)
+    iam.PutUserPolicy(UserName=unique, PolicyName="allow", PolicyDocument=identities.policy("ssm:*"))
+    assert call(Names=["bad name"])["InvalidParameters"] == ["bad name"]
+    assert code_of(call, Names=["bad name", name]) == "AccessDeniedException"
+    assert value_of(wire, name) == "v"
+
+
+def test_the_right_to_a_folder_is_enough_to_delete_beside_a_malformed_name(wire, unique):
+    name, malformed = f"/{unique}/name", f"/{unique}/bad name"
+    put(wire, name)
+    iam = identities.service()
+    iam.CreateUser(UserName=unique)
+    folder = identities.policy("ssm:DeleteParameters", "Allow", f"arn:aws:ssm:{REGION}:{ACCOUNT}:parameter/{unique}/*")
+    iam.PutUserPolicy(UserName=unique, PolicyName="folder", PolicyDocument=folder)
+    deleted = identities.signer(iam, unique).ssm.DeleteParameters(Names=[malformed, name])
+    assert deleted == {"DeletedParameters": [name], "InvalidParameters": [malformed]}
+
+
 @pytest.fixture(scope="module")
 def tree(wire):
     import uuid
@@ -263,6 +322,7 @@ def test_only_names_are_deleted(wire, unique):
     arn = wire.ssm.GetParameter(Name=f"/kept/{unique}")["Parameter"]["ARN"]
     refused = ("ValidationException", "Parameter ARN is not supported for this operation.")
     assert refusal(wire.ssm.DeleteParameter, Name=arn) == refused
+    assert refusal(wire.ssm.DeleteParameters, Names=[f"/kept/{unique}", arn]) == refused
     assert value_of(wire, arn) == "v"
 
 

@@ -116,6 +116,27 @@ def test_the_advanced_tier_holds_more(wire, name, kind):
         "value, upgrade the parameter to use the advanced-parameter tier.")
 
 
+@pytest.mark.parametrize("kind, value, requested, tier", [
+    ("String", "é" * 2049, "Standard", "Standard"),
+    ("String", "€" * 4096, "Intelligent-Tiering", "Standard"),
+    ("String", "é" * 4097, "Intelligent-Tiering", "Advanced"),
+    ("SecureString", "é" * 2048, "Standard", "Standard"),
+    ("SecureString", "é" * 2049, "Intelligent-Tiering", "Advanced"),
+    ("SecureString", "\U0001f511" * 8192, "Advanced", "Advanced"),
+], ids=lambda part: str(len(part)) if not part.isascii() else part)
+def test_sizes_count_characters(wire, name, kind, value, requested, tier):
+    assert put(wire, name, value, Type=kind, Tier=requested)["Tier"] == tier
+    assert get(wire, name) == value
+
+
+def test_a_standard_secure_string_stays_within_the_bytes_of_encrypt(wire, name):
+    put(wire, name)
+    for arguments in {"Type": "SecureString"}, {}:
+        code, text = refusal(wire.ssm.PutParameter, Name=name, Value="é" * 2049, Overwrite=True, **arguments)
+        assert code == "ValidationException" and "SecureString value of 4096 bytes" in text
+    assert get(wire, name) == "hush"
+
+
 def test_advanced_secrets_are_sealed_by_envelope(wire, name):
     key = create_key(wire)
     put(wire, name, KeyId=key["KeyId"], Tier="Advanced")

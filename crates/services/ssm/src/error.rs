@@ -34,6 +34,22 @@ pub(crate) enum SsmError {
     #[error("The parameter already exists. To overwrite this value, set the overwrite option in the request to true.")]
     #[aws(AlreadyExists, "ParameterAlreadyExists", refusal = 1)]
     ParameterAlreadyExists,
+    /// The ARN is of another Region.
+    #[error("Incorrect region in: {arn}")]
+    #[aws(Invalid, "ValidationException")]
+    IncorrectRegion {
+        /// The ARN in the request.
+        arn: String,
+    },
+    /// The ARN is not that of a parameter.
+    #[error("Incorrect resource type {kind} in: {arn}")]
+    #[aws(Invalid, "ValidationException")]
+    IncorrectResourceType {
+        /// Such as `document`.
+        kind: String,
+        /// The ARN in the request.
+        arn: String,
+    },
     /// The name has too many levels.
     #[error("A hierarchy can have a maximum of 15 levels.")]
     #[aws(Invalid, "HierarchyLevelLimitExceededException")]

@@ -253,7 +253,8 @@ impl Filter {
         self.values.iter().any(|value| match self.how {
             Comparison::Equals => property == value,
             Comparison::BeginsWith | Comparison::Recursive => property.starts_with(value),
-            Comparison::Contains => property.contains(value),
+            // As in AWS, only this comparison ignores case.
+            Comparison::Contains => property.to_ascii_lowercase().contains(&value.to_ascii_lowercase()),
             Comparison::OneLevel => property.strip_prefix(value.as_str()).is_some_and(|rest| !rest.contains('/')),
         })
     }

@@ -2,14 +2,16 @@
 //!
 //! Quotas: <https://docs.aws.amazon.com/general/latest/gr/ssm.html>
 
-/// Longest value of a standard parameter, in bytes.
-pub(crate) const STANDARD_VALUE_BYTES_MAX: usize = 4_096;
-/// Longest value of an advanced parameter, in bytes.
-pub(crate) const ADVANCED_VALUE_BYTES_MAX: usize = 8_192;
+/// Longest value of a standard parameter, in characters.
+pub(crate) const STANDARD_VALUE_CHARS_MAX: usize = 4_096;
+/// Longest value of a standard SecureString, in bytes: the longest plaintext of Encrypt.
+pub(crate) const STANDARD_SECURE_BYTES_MAX: usize = 4_096;
+/// Longest value of an advanced parameter, in characters.
+pub(crate) const ADVANCED_VALUE_CHARS_MAX: usize = 8_192;
 /// Longest value of any request, in characters. A longer one gets a generic validation error instead of that of its
 /// tier. AWS's model does not state this limit.
 pub(crate) const VALUE_CHARS_MAX: usize = 32_768;
-/// Levels of a hierarchical name.
+/// Levels of a path. A parameter's name has one more, below its path.
 pub(crate) const LEVELS_MAX: usize = 15;
 /// Longest name, in characters, including the ARN before it.
 pub(crate) const NAME_WITH_ARN_CHARS_MAX: usize = 1_011;

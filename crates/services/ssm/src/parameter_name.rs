@@ -25,18 +25,21 @@ impl ParameterName {
     /// Reads the name of an existing parameter.
     pub(crate) fn parse(text: &str) -> Result<Self, SsmError> {
         let text = text.trim_matches(' ');
-        if text.starts_with("arn:") {
-            return Err(SsmError::validation(ARN));
-        }
+        Self::check_no_arn(text)?;
 
         let levels: Vec<&str> = text.strip_prefix('/').unwrap_or(text).split('/').collect();
         if !levels.iter().copied().all(is_path_segment) || !is_qualified(text) {
             return Err(SsmError::validation(MALFORMED_MESSAGE));
         }
-        if levels.len() > LEVELS_MAX {
+        if levels.len() > LEVELS_MAX + 1 {
             return Err(SsmError::HierarchyLevels);
         }
         Ok(Self(text.to_owned()))
+    }
+
+    /// Rejects an ARN where only a name is accepted.
+    pub(crate) fn check_no_arn(text: &str) -> Result<(), SsmError> {
+        if text.trim_matches(' ').starts_with("arn:") { Err(SsmError::validation(ARN)) } else { Ok(()) }
     }
 
     /// Reads the name of a new parameter.
@@ -136,8 +139,8 @@ mod tests {
         check("/a/b/c", expect!["arn:aws:ssm:us-east-1:111122223333:parameter/a/b/c"]);
         check("A.b-c_9", expect!["arn:aws:ssm:us-east-1:111122223333:parameter/A.b-c_9"]);
         check(
-            "/1/2/3/4/5/6/7/8/9/10/11/12/13/14/15",
-            expect!["arn:aws:ssm:us-east-1:111122223333:parameter/1/2/3/4/5/6/7/8/9/10/11/12/13/14/15"],
+            "/1/2/3/4/5/6/7/8/9/10/11/12/13/14/15/16",
+            expect!["arn:aws:ssm:us-east-1:111122223333:parameter/1/2/3/4/5/6/7/8/9/10/11/12/13/14/15/16"],
         );
         check("laws", expect!["arn:aws:ssm:us-east-1:111122223333:parameter/laws"]);
     }
@@ -187,7 +190,7 @@ mod tests {
                 r#"Parameter name: can't be prefixed with "ssm" (case-insensitive). If formed as a path, it can consist of sub-paths divided by slash symbol; each sub-path can be formed as a mix of letters, numbers and the following 3 symbols .-_"#
             ]],
         );
-        check("/1/2/3/4/5/6/7/8/9/10/11/12/13/14/15/16", expect!["A hierarchy can have a maximum of 15 levels."]);
+        check("/1/2/3/4/5/6/7/8/9/10/11/12/13/14/15/16/17", expect!["A hierarchy can have a maximum of 15 levels."]);
         check("aws", expect![[r#"Parameter name: can't be prefixed with "aws" or "ssm" (case-insensitive)."#]]);
         check("/AWSx", expect![[r#"Parameter name: can't be prefixed with "aws" or "ssm" (case-insensitive)."#]]);
         check("ssm.x", expect![[r#"Parameter name: can't be prefixed with "aws" or "ssm" (case-insensitive)."#]]);

@@ -63,7 +63,7 @@ impl Ssm {
         text: &str,
     ) -> Result<RequestedName, SsmError> {
         let named = RequestedName::parse(text, call);
-        if matches!(named, Err(SsmError::Validation(_))) {
+        if matches!(named, Err(SsmError::Validation(_) | SsmError::HierarchyLevels)) {
             let view = self.read(call).await?;
             let any = call.all_resources("ssm", "*");
             self.check(&view, call, action, &any, Conditions::NONE)?;

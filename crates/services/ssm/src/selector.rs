@@ -141,13 +141,16 @@ pub fn parameter_arn(text: &str, region: &Region, caller: &AccountId) -> Option<
 
 /// Returns `/name` or `/name:selector` from the ARN of a parameter in this Region.
 fn name_in_arn(arn: &Arn, region: &Region) -> Result<String, SsmError> {
-    let is_local =
-        arn.service() == "ssm" && arn.region() == region.as_str() && arn.partition() == Partition::of(region).as_str();
-    let name = arn.resource().strip_prefix("parameter").filter(|name| name.starts_with('/'));
-    match name {
-        Some(name) if is_local => Ok(name.to_owned()),
-        _ => Err(SsmError::ParameterNotFound),
+    let kind = arn.resource().split(['/', ':']).next().unwrap_or_default();
+    if arn.service() != "ssm" || kind != "parameter" {
+        return Err(SsmError::IncorrectResourceType { kind: kind.to_owned(), arn: arn.to_string() });
     }
+    if arn.region() != region.as_str() || arn.partition() != Partition::of(region).as_str() {
+        return Err(SsmError::IncorrectRegion { arn: arn.to_string() });
+    }
+
+    let name = arn.resource().strip_prefix(kind).filter(|name| name.starts_with('/'));
+    name.map(str::to_owned).ok_or(SsmError::ParameterNotFound)
 }
 
 /// Splits a reference into the name and the optional selector.
@@ -219,9 +222,20 @@ mod tests {
             " arn:aws:ssm:us-east-1:111122223333:parameter/x:2 ",
             expect!["arn:aws:ssm:us-east-1:111122223333:parameter/x Version(2)"],
         );
-        check("arn:aws-cn:ssm:us-east-1:111122223333:parameter/x", expect!["ParameterNotFound"]);
-        check("arn:aws:ssm:eu-west-1:111122223333:parameter/x", expect!["ParameterNotFound"]);
-        check("arn:aws:ssm:us-east-1:111122223333:document/x", expect!["ParameterNotFound"]);
+        check(
+            "arn:aws-cn:ssm:us-east-1:111122223333:parameter/x",
+            expect![[r#"IncorrectRegion { arn: "arn:aws-cn:ssm:us-east-1:111122223333:parameter/x" }"#]],
+        );
+        check(
+            "arn:aws:ssm:eu-west-1:111122223333:parameter/x",
+            expect![[r#"IncorrectRegion { arn: "arn:aws:ssm:eu-west-1:111122223333:parameter/x" }"#]],
+        );
+        check(
+            "arn:aws:ssm:us-east-1:111122223333:document/x",
+            expect![[
+                r#"IncorrectResourceType { kind: "document", arn: "arn:aws:ssm:us-east-1:111122223333:document/x" }"#
+            ]],
+        );
         check("arn:aws:ssm:us-east-1::parameter/x", expect!["ParameterNotFound"]);
         check(
             "arn:aws:ssm:us-east-1::parameter/aws/service/x",

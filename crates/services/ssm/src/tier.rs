@@ -4,8 +4,8 @@
 //! tier is a service setting.
 
 use crate::SsmError;
-use crate::limits::{ADVANCED_VALUE_BYTES_MAX, STANDARD_VALUE_BYTES_MAX};
-use crate::tables::VersionRecord;
+use crate::limits::{ADVANCED_VALUE_CHARS_MAX, STANDARD_SECURE_BYTES_MAX, STANDARD_VALUE_CHARS_MAX};
+use crate::tables::{ParameterType, VersionRecord};
 use access::quota::{self, Quota};
 use proto::ssm::v1::ParameterTier;
 use state_machine::{AccountId, View};
@@ -86,17 +86,24 @@ pub(crate) const fn public(advanced: bool) -> ParameterTier {
 }
 
 /// Checks the size of a value against its tier. The error does not contain the value, which may be secret.
-pub(crate) fn check_size(advanced: bool, value: &str) -> Result<(), SsmError> {
-    if advanced && value.len() > ADVANCED_VALUE_BYTES_MAX {
+pub(crate) fn check_size(advanced: bool, r#type: ParameterType, value: &str) -> Result<(), SsmError> {
+    let characters = value.chars().count();
+    if advanced && characters > ADVANCED_VALUE_CHARS_MAX {
         return Err(SsmError::validation(
             "Advanced tier parameters support a maximum parameter value of 8192 characters.",
         ));
     }
-    if !advanced && value.len() > STANDARD_VALUE_BYTES_MAX {
+    if !advanced && characters > STANDARD_VALUE_CHARS_MAX {
         return Err(SsmError::validation(
             "Standard tier parameters support a maximum parameter value of 4096 characters. To create a larger parameter \
              value, upgrade the parameter to use the advanced-parameter tier. For more information, see \
              https://docs.aws.amazon.com/systems-manager/latest/userguide/parameter-store-advanced-parameters.html",
+        ));
+    }
+    if !advanced && r#type == ParameterType::SecureString && value.len() > STANDARD_SECURE_BYTES_MAX {
+        return Err(SsmError::validation(
+            "Standard tier parameters support a maximum SecureString value of 4096 bytes. To create a larger parameter \
+             value, upgrade the parameter to use the advanced-parameter tier.",
         ));
     }
     Ok(())
@@ -110,14 +117,10 @@ mod tests {
     use state_machine::testing::Tables;
 
     /// The tier of a new version, or `None` if the request is rejected. `existing` is the parameter's current tier.
-    fn new_tier(
-        requested: RequestedTier,
-        existing: Option<ParameterTier>,
-        value_bytes: usize,
-    ) -> Option<ParameterTier> {
+    fn new_tier(requested: RequestedTier, existing: Option<ParameterTier>, characters: usize) -> Option<ParameterTier> {
         let account = "111122223333".parse().expect("an account");
         let existing = existing.map(|tier| VersionRecord { advanced: tier == Advanced, ..VersionRecord::default() });
-        let needs_advanced = value_bytes > STANDARD_VALUE_BYTES_MAX;
+        let needs_advanced = characters > STANDARD_VALUE_CHARS_MAX;
         requested.resolve(&Tables::default(), &account, existing.as_ref(), needs_advanced).ok().map(public)
     }
 
@@ -154,10 +157,14 @@ mod tests {
 
     #[test]
     fn values_are_bounded_by_their_tier() {
-        for (advanced, bytes, good) in
+        for (advanced, characters, good) in
             [(false, 4_096, true), (false, 4_097, false), (true, 8_192, true), (true, 8_193, false)]
         {
-            assert_eq!(check_size(advanced, &"x".repeat(bytes)).is_ok(), good, "{advanced} {bytes}");
+            assert_eq!(
+                check_size(advanced, ParameterType::String, &"é".repeat(characters)).is_ok(),
+                good,
+                "{advanced} {characters}"
+            );
         }
     }
 }

@@ -3,7 +3,7 @@
 //! The patterns in this file name every stored field, and must have no `..`. So a new field does not compile until
 //! `guards_of` and `ciphertext_of` say whether it is a guard, and `new_version` and `recreation` what happens to it.
 
-use crate::limits::RECREATED_BYTES_MAX;
+use crate::limits::{RECREATED_BYTES_MAX, STANDARD_SECURE_BYTES_MAX};
 use crate::parameter::public_type;
 use crate::parameter_name::arn_of;
 use crate::parameter_policy::InlinePolicyType;
@@ -119,8 +119,9 @@ impl WholeValue for WholeParameter {
         if let Some((name, _)) = &key {
             members["KeyId"] = name.as_str().into();
         }
-        // The value may be too long for the standard tier.
-        if *advanced {
+        // The value may be too long for the standard tier, also if it fitted there as a String and now gets encrypted.
+        let gets_encrypted = r#type != self.version.r#type();
+        if *advanced || (gets_encrypted && self.version.value.len() > STANDARD_SECURE_BYTES_MAX) {
             members["Tier"] = "Advanced".into();
         }
         NewVersion {

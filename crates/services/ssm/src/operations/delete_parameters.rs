@@ -1,10 +1,10 @@
-//! DeleteParameters: deletes up to ten parameters with all their versions. The response lists missing parameters; they
-//! are no error.
+//! DeleteParameters: deletes up to ten parameters with all their versions. The response lists missing parameters and
+//! malformed names; they are no error.
 //!
 //! <https://docs.aws.amazon.com/systems-manager/latest/APIReference/API_DeleteParameters.html>
 
 use crate::change_event::{self, Change};
-use crate::parameter_name::ParameterName;
+use crate::parameter_name::{ParameterName, arn_of};
 use crate::parameter_policy::next_due;
 use crate::tables::state::{DeleteParametersCommand, DeleteParametersReply};
 use crate::tier::quota_of;
@@ -15,25 +15,46 @@ use proto::ssm::v1::{DeleteParametersRequest, DeleteParametersResponse};
 use state_machine::{AccountId, Applied, Command, Overlay, Refusal, Timestamp, View, Writes, access_version, kind};
 use std::sync::Arc;
 
+const ACTION: &str = "ssm:DeleteParameters";
+
 pub(crate) async fn run(
     ssm: Arc<Ssm>,
     call: Call,
     request: DeleteParametersRequest,
 ) -> Result<DeleteParametersResponse, SsmError> {
-    let parsed = request.names.iter().map(|name| ParameterName::parse(name));
-    let names = parsed.collect::<Result<Vec<_>, SsmError>>()?;
-    let deleted = delete(&ssm, &call, "ssm:DeleteParameters", &names).await?;
+    // An ARN can name a parameter that exists. In InvalidParameters, it would look as if that were missing.
+    request.names.iter().try_for_each(|name| ParameterName::check_no_arn(name))?;
+
+    let parsed: Vec<Option<ParameterName>> = request.names.iter().map(|name| ParameterName::parse(name).ok()).collect();
+    let names: Vec<ParameterName> = parsed.iter().flatten().cloned().collect();
+    if names.len() < parsed.len() {
+        check_malformed_names(&ssm, &call, &request.names).await?;
+        if names.is_empty() {
+            return Ok(DeleteParametersResponse { invalid_parameters: request.names, deleted_parameters: Vec::new() });
+        }
+    }
+    let deleted = delete(&ssm, &call, ACTION, &names).await?;
 
     // The response spells each name as the request did.
     let mut response = DeleteParametersResponse::default();
-    for (as_given, name) in request.names.into_iter().zip(names) {
-        if deleted.iter().any(|deleted_name| deleted_name == name.as_str()) {
+    for (as_given, name) in request.names.into_iter().zip(parsed) {
+        if name.is_some_and(|name| deleted.iter().any(|deleted_name| deleted_name == name.as_str())) {
             response.deleted_parameters.push(as_given);
         } else {
             response.invalid_parameters.push(as_given);
         }
     }
     Ok(response)
+}
+
+/// Authorizes each malformed name as if it were that of a missing parameter.
+async fn check_malformed_names(ssm: &Ssm, call: &Call, names: &[String]) -> Result<(), SsmError> {
+    let view = ssm.read(call).await?;
+    for name in names.iter().filter(|name| ParameterName::parse(name).is_err()) {
+        let arn = arn_of(&call.region, &call.caller.account, name);
+        ssm.check(&view, call, ACTION, &arn, Conditions::NONE)?;
+    }
+    Ok(())
 }
 
 /// The permission to do `action` to all of the names.
@@ -148,6 +169,19 @@ mod tests {
         assert!(state_machine::scan_all(&tables, tables::previous_version_rows(&account, "/a").as_bytes()).is_empty());
         assert!(tables::parameter(&tables, &account, "/keep").is_some());
         assert_eq!(test.put("/a", ParameterType::SecureString, "y"), 1, "the name is free, for any type");
+    }
+
+    #[test]
+    fn malformed_names_are_listed() {
+        let test = TestSsm::new();
+        test.put("/a", ParameterType::String, "x");
+        let malformed = ["a b", " ", "/", "/a//b", "/a:1", "/aws/service/a b"];
+        for (others, deleted) in [(vec![], 0), (vec!["/a"], 1)] {
+            let names = malformed.into_iter().chain(others).map(str::to_owned).collect();
+            let response = test.run(run, DeleteParametersRequest { names }).expect("a response");
+            assert_eq!(response.invalid_parameters, malformed);
+            assert_eq!(response.deleted_parameters.len(), deleted);
+        }
     }
 
     #[test]

@@ -1,5 +1,5 @@
-//! GetParameters: up to ten parameters, without duplicates, sorted by name. The response lists missing parameters; they
-//! are no error.
+//! GetParameters: up to ten parameters, without duplicates, sorted by name. The response lists missing parameters and
+//! malformed names; they are no error.
 //!
 //! <https://docs.aws.amazon.com/systems-manager/latest/APIReference/API_GetParameters.html>
 
@@ -20,8 +20,7 @@ pub(crate) async fn run(
     let mut all: Vec<(RequestedName, String)> = Vec::with_capacity(request.names.len());
     for name in request.names {
         let named = ssm.parse_named(&call, "ssm:GetParameters", &name).await;
-        // An ARN of another Region, or not of a parameter.
-        if named == Err(SsmError::ParameterNotFound) {
+        if named.as_ref().is_err_and(is_invalid_name) {
             if !response.invalid_parameters.contains(&name) {
                 response.invalid_parameters.push(name);
             }
@@ -52,6 +51,18 @@ pub(crate) async fn run(
 
     response.parameters.sort_by(|a, b| (&a.name, a.version).cmp(&(&b.name, b.version)));
     Ok(response)
+}
+
+/// True if the error of [`Ssm::parse_named`] means that no parameter here can have the name.
+fn is_invalid_name(error: &SsmError) -> bool {
+    matches!(
+        error,
+        SsmError::Validation(_)
+            | SsmError::HierarchyLevels
+            | SsmError::IncorrectRegion { .. }
+            | SsmError::IncorrectResourceType { .. }
+            | SsmError::ParameterNotFound
+    )
 }
 
 #[cfg(test)]
@@ -94,6 +105,7 @@ mod tests {
             (vec![arn, arn], vec!["plain"], vec![]),
             (vec!["none", "none", "plain:9", "plain:9"], vec![], vec!["none", "plain:9"]),
             (vec![elsewhere, "plain", elsewhere], vec!["plain"], vec![elsewhere]),
+            (vec!["a b", "plain", "/a//b", "a b"], vec!["plain"], vec!["a b", "/a//b"]),
         ] {
             let names = names.into_iter().map(str::to_owned).collect();
             let response = test.run(run, GetParametersRequest { names, with_decryption: None }).expect("a response");
@@ -103,11 +115,5 @@ mod tests {
                 (expected, invalid.into_iter().map(str::to_owned).collect())
             );
         }
-    }
-
-    #[test]
-    fn one_malformed_name_rejects_the_call() {
-        let request = GetParametersRequest { names: vec!["/a".to_owned(), "a b".to_owned()], with_decryption: None };
-        assert_eq!(TestSsm::new().run(run, request).expect_err("malformed").code, "ValidationException");
     }
 }

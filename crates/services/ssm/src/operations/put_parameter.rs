@@ -9,7 +9,6 @@
 
 mod apply;
 
-use crate::limits::STANDARD_VALUE_BYTES_MAX;
 use crate::parameter::{public_version, stored_type};
 use crate::parameter_name::ParameterName;
 use crate::parameter_policy::InlinePolicy;
@@ -178,9 +177,9 @@ impl ValidRequest {
             return Err(SsmError::ImageInTransaction);
         }
 
-        let needs_advanced = self.needs_advanced() || data_type::needs_advanced(data_type);
+        let needs_advanced = self.needs_advanced(r#type) || data_type::needs_advanced(data_type);
         let advanced = requested.resolve(view, account, existing.as_ref(), needs_advanced)?;
-        tier::check_size(advanced, &self.value)?;
+        tier::check_size(advanced, r#type, &self.value)?;
         if !advanced && data_type::needs_advanced(data_type) {
             return Err(SsmError::Validation(format!(
                 "The data type {data_type} is not supported by standard tier parameters. Use the advanced-parameter tier."
@@ -219,9 +218,9 @@ impl ValidRequest {
     }
 
     /// Whether the size of the value or the policies require the advanced tier.
-    fn needs_advanced(&self) -> bool {
+    fn needs_advanced(&self, r#type: ParameterType) -> bool {
         let has_policies = self.policies.as_ref().is_some_and(|policies| !policies.is_empty());
-        has_policies || self.value.len() > STANDARD_VALUE_BYTES_MAX
+        has_policies || tier::check_size(false, r#type, &self.value).is_err()
     }
 
     fn check_policies(&self, advanced: bool, now: Timestamp) -> Result<(), SsmError> {
