@@ -1,7 +1,7 @@
 // What the buttons of cells and columns do. They read values and change the draft. Only application_review.js saves.
 
 import { isRevealed, missingIn } from './application_column.js';
-import { openEditor } from './application_editor.js';
+import { closeEditor, openEditor } from './application_editor.js';
 import { isDenial } from './application_environment.js';
 import { guardDraft } from './application_leave.js';
 import { Refusal } from './aws.js';
@@ -70,6 +70,8 @@ export function undo({ sheet, environment, name }) {
 
 /** @param {Cell} cell */
 export function promote({ sheet, column, name, edit: drafted }) {
+  // An open editor could be that of the destination.
+  closeEditor();
   const [source, next] = sheet.environments.slice(column);
   if (!drafted) return stageCopy(sheet, source, next, name);
   if (drafted.Value === undefined) throw new Refusal('Save first', `${source.fullName(name)} is a copy that is not saved yet.`);
@@ -81,6 +83,7 @@ export function promote({ sheet, column, name, edit: drafted }) {
 
 /** @type {(sheet: Sheet, column: number) => void} */
 export function promoteMissing(sheet, column) {
+  closeEditor();
   const [source, next] = sheet.environments.slice(column);
   for (const name of missingIn(sheet, column)) stageCopy(sheet, source, next, name);
 }
