@@ -251,11 +251,31 @@ def test_json_keeps_the_names_and_types_of_members(user, unique, tmp_path):
 
 
 def test_an_export_that_would_lose_a_value_is_rejected(user, unique):
-    secrets.create_secret(Name=unique, SecretString='{"a-b": "1", "a_b": "2"}')
+    secrets.create_secret(Name=unique, SecretString='{"a/b": "1", "a_b": "2"}')
     secrets.create_secret(Name=f"{unique}/bytes", SecretBinary=b"\xff")
-    for path, reason in [(unique, "would both be a_b"), (f"{unique}/", "bytes is binary"), (f"{unique}/none/", "has no secrets")]:
+    for path, reason in [(unique, "would both be a_b"), (f"{unique}/", "bytes is binary"), (f"{unique}/none/", "no values in")]:
         user.job("secrets", "export", path)
         assert reason in user.finish("Download")
+
+
+def test_a_file_is_read_and_written_in_a_dialect(user, unique, tmp_path):
+    assert "line 2 (db-url): read differently by" in user.preview("parameters", f"/{unique}", "WORD=a\ndb-url=${WORD}")
+    user.set("[name=dialect]", "compose")
+    assert "read differently by" not in user.finish("Preview")
+    user.check_accessibility()
+    user.finish("Store 2 parameters")
+    assert parameters(f"/{unique}") == {"WORD": "a", "db-url": "a"}
+
+    user.driver.execute_cdp_cmd("Browser.setDownloadBehavior", {"behavior": "allow", "downloadPath": str(tmp_path)})
+    user.job("parameters", "export", f"/{unique}")
+    user.set("[name=dialect]", "sh")
+    assert 'Renamed "db-url" to db_url' in user.finish("Download")
+    file = tmp_path / f"{unique}.env"
+    user.wait_for(lambda: file.exists() and file.stat().st_size)
+    assert file.read_text() == "WORD='a'\ndb_url='a'\n"
+
+    user.set("[name=format]", "json")
+    assert f"as {unique}.json" in user.finish("Download")
 
 
 def test_an_import_keeps_the_rest_of_a_secret(user, unique):

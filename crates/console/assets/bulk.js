@@ -40,6 +40,17 @@ export async function bulkPage(room, job, query) {
 /** @type {(label: string, name: string, value: string, hint?: string) => HTMLElement} */
 export const pathField = (label, name, value, hint) => field(label, name, { required: true, value, class: 'mono', hint });
 
+const DIALECTS = [['', 'None'], ['sh', 'A shell'], ['node', "npm's dotenv"], ['python', 'python-dotenv'], ['compose', 'Docker Compose'], ['chamber', 'chamber']];
+
+/** @type {(hint: string) => ReturnType<typeof field>} */
+export const dialectField = (hint) => field('Dialect of .env', 'dialect', { options: DIALECTS, hint });
+
+/** @type {(note: string) => HTMLElement} One of the node's notes on a job. */
+export function noteOf(note) {
+  const warning = note.match(/^warning: (.*)/s)?.[1];
+  return warning ? h('p', {}, h('strong', {}, 'Warning: '), warning) : h('p', {}, note);
+}
+
 /**
  * Calls an operation that nodes up to version 0.3.0 do not have. An address can lead to one during an upgrade.
  * @type {(service: string, operation: string, input: object) => Promise<any>}

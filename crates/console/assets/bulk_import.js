@@ -1,7 +1,7 @@
 // The page that imports a file of settings as parameters or secrets. The node parses the file.
 
 import { InputError } from './aws.js';
-import { pathField } from './bulk.js';
+import { dialectField, pathField } from './bulk.js';
 import { vaultHint } from './bulk_links.js';
 import { preview } from './bulk_preview.js';
 import { setText } from './text_box.js';
@@ -35,11 +35,11 @@ export function page(store, path) {
   const chooser = h('input', { type: 'file', onchange: open });
 
   /** @param {Record<string, string>} values */
-  const plan = async ({ text, folder, secret, overwrite }) => {
+  const plan = async ({ text, dialect, folder, secret, overwrite }) => {
     output.replaceChildren();
     if (new Blob([JSON.stringify(text)]).size > TEXT_BYTES_MAX) throw new InputError(`${origin}the console imports up to 4 MiB. Use the lockstep command.`);
     const newType = secret ? 'SecureString' : 'String';
-    const source = { Text: text, ParameterType: hasTypes ? newType : undefined, Overwrite: Boolean(overwrite), SkipExisting: !overwrite };
+    const source = { Text: text, Dialect: dialect, ParameterType: hasTypes ? newType : undefined, Overwrite: Boolean(overwrite), SkipExisting: !overwrite };
     try {
       await preview(output, store.place(folder), source, { origin });
     } catch (/** @type {any} */ cause) {
@@ -49,6 +49,7 @@ export function page(store, path) {
   const fields = form('Preview', plan, [
     h('label', {}, 'File', chooser, h('small', {}, 'Or paste its content below. You see the list before anything is stored.')),
     settings,
+    dialectField('The program that reads this .env file. Without one, nothing is expanded, and the preview warns of lines that they read differently.'),
     pathField(hasTypes ? 'Folder' : 'Secret or folder', 'folder', path, store.hint),
     hasTypes && check('Store new parameters encrypted, as SecureString', 'secret', { checked: true, hint: 'Parameters that exist keep their type.' }),
     check('Replace values that exist', 'overwrite'),

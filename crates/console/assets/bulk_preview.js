@@ -1,7 +1,7 @@
 // Shows the node's plan of an import or a copy, and has the node store it on request.
 
 import { Refusal } from './aws.js';
-import { callNewer, countOf, HIDDEN, typeOf, whileShowing } from './bulk.js';
+import { callNewer, countOf, HIDDEN, noteOf, typeOf, whileShowing } from './bulk.js';
 import { button, h, link, notice, problem, state, table } from './ui.js';
 
 /** @typedef {import('./bulk.js').Place} Place */
@@ -36,7 +36,7 @@ function content(place, { Rows, Notes, Problems }, store, { origin = '', onStart
     const value = row.Excerpt === undefined ? HIDDEN : h('code', {}, row.Excerpt);
     return [h('code', {}, place.prefix + row.Name), value, typeOf({ type: row.ValueType, tier: row.Tier }), WRITES[row.Action], mark];
   });
-  const list = [table('Preview', ['Name', ['Value', 'wider'], ['Type', 'wider'], 'Action', 'State'], rows), ...Notes.map((note) => h('p', {}, note))];
+  const list = [table('Preview', ['Name', ['Value', 'wider'], ['Type', 'wider'], 'Action', 'State'], rows), ...Notes.map(noteOf)];
 
   const rejected = Rows.filter((row) => row.Problem).length;
   const problems = [...(rejected ? [`First correct the ${countOf(rejected, place.noun)} that cannot be stored.`] : []), ...Problems];
