@@ -2,6 +2,7 @@
 //!
 //! Requests are signed once and sent many times, which AWS allows within five minutes. The servers verify each of them.
 
+mod application;
 mod audit;
 mod baseline;
 mod command;
@@ -107,6 +108,7 @@ async fn measure(part: &str, report: &mut Report) -> Result<()> {
         "headline" => headline::highest_rates(report).await,
         "mix" => headline::steady_load(report).await,
         "baseline" => baseline::beside_other_build(report).await,
+        "baseline-size" => baseline::sizes(report).await,
         "latency" => shapes::callers(report).await,
         "accounts" => shapes::accounts(report).await,
         "zones" => zones::beside_etcd(report).await,
@@ -144,6 +146,7 @@ async fn measure(part: &str, report: &mut Report) -> Result<()> {
         "many-entries" => many_entries::listings(report).await,
         "compare" => compare::two_sizes(report).await,
         "who" => who::two_sizes(report).await,
+        "application" => application::page(report),
         "follower-down" => parameters::follower_down(report).await,
         "transfer" => failover::transfer(report).await,
         "million" => size::million(report).await,

@@ -52,6 +52,7 @@ pub(crate) const SECTIONS: &[Section] = &[
     Section { name: "million", heading: "A million parameters", parts: &["million"] },
     Section { name: "many-entries", heading: "Listings", parts: &["many-entries"] },
     Section { name: "commands", heading: "Commands on a large account", parts: &["compare", "who"] },
+    Section { name: "application", heading: "The page of an application", parts: &["application"] },
     Section { name: "instructions", heading: "Instructions per call", parts: &["instructions"] },
     Section { name: "decisions", heading: "Policy evaluation", parts: &["decisions"] },
 ];

@@ -4,7 +4,7 @@ use crate::builds::Build;
 use crate::environment::{cargo, cargo_for_tests, checkout, exports, from_pypi, plain_cargo, run};
 use crate::summary::Summary;
 use crate::version::{COMMIT_VARIABLE, commit_of};
-use crate::{clippy, conda, debian_tools, generate, public_api, python, script_linters};
+use crate::{browser, clippy, conda, debian_tools, generate, public_api, python, script_linters};
 use anyhow::{Context, Result, bail};
 use std::process::Command;
 
@@ -82,7 +82,7 @@ pub fn bench(arguments: &[String]) -> Result<()> {
     bench.envs(commit_of(&checkout()).map(|commit| (COMMIT_VARIABLE, commit)));
     bench.env("LOCKSTEP_TEST_FAULTY", Build::Campaign.path("lockstep-faulty")?);
     bench.envs(debian_tools::fetch(debian_tools::BENCHMARK)?).envs(debian_tools::fetch(debian_tools::NETWORKS)?);
-    bench.env(python::VARIABLE, python::with_all_clients()?);
+    bench.env(python::VARIABLE, python::with_all_clients()?).envs(browser::fetch()?);
     run(bench.arg("--report").arg(report).args(arguments))
 }
 
