@@ -5,8 +5,8 @@ use anyhow::{Context as _, Result, bail, ensure};
 
 /// Parts without a section, which run only by name. `audit` measures another program, `lockstep-faulty`. `parameters` is
 /// the half of `peers` with etcd. `baseline` needs a second program. `endurance` takes more than an hour.
-pub(crate) const ON_REQUEST: [&str; 7] =
-    ["mix", "baseline", "audit", "many-accounts", "counting", "parameters", "endurance"];
+pub(crate) const ON_REQUEST: [&str; 8] =
+    ["mix", "baseline", "baseline-size", "audit", "many-accounts", "counting", "parameters", "endurance"];
 /// Selects all sections but the headline.
 const DETAILS: &str = "details";
 

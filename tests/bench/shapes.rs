@@ -92,22 +92,48 @@ pub(crate) async fn compare(
     sides: [Side; 2],
 ) -> Result<()> {
     let (rounds, time) = if report.is_quick() { (QUICK_ROUNDS, QUICK_ROUND) } else { (report.rounds(), ROUND) };
-    let mut figures = [Vec::new(), Vec::new()];
-    for round in 0..rounds {
-        // The order alternates, so that a drift of the machine favours neither side.
-        for side in [round % 2, 1 - round % 2] {
-            let measured = sides[side].run(time).await.with_context(|| format!("failed to measure {what}"))?;
-            figures[side].push(figure.of(&measured));
-        }
+    let mut paired = Paired::of(figure);
+    paired.measure(&sides, rounds, time).await.with_context(|| format!("failed to measure {what}"))?;
+
+    progress(&format!("{what}, ratio in each round: {:.2?}", paired.ratios()));
+    report.line(head, format!("| {what} | {} |", paired.cells()));
+    Ok(())
+}
+
+/// The figures of two sides, round by round.
+pub(crate) struct Paired {
+    figure: Figure,
+    sides: [Vec<f64>; 2],
+}
+
+impl Paired {
+    pub(crate) fn of(figure: Figure) -> Self {
+        Self { figure, sides: [Vec::new(), Vec::new()] }
     }
 
-    let ratios: Vec<f64> = figures[0].iter().zip(&figures[1]).map(|(ours, baseline)| ours / baseline).collect();
-    progress(&format!("{what}, ratio in each round: {ratios:.2?}"));
-    let [ours, baseline] = figures.map(median);
-    let decimals = figure.decimals();
-    let cells = format!("{} | {ours:.decimals$} | {baseline:.decimals$}", figure.unit());
-    report.line(head, format!("| {what} | {cells} | {:.2} |", median(ratios)));
-    Ok(())
+    /// Adds rounds of this length.
+    pub(crate) async fn measure(&mut self, sides: &[Side; 2], rounds: usize, time: Duration) -> Result<()> {
+        for round in 0..rounds {
+            // The order alternates, so that a drift of the machine favours neither side.
+            for side in [round % 2, 1 - round % 2] {
+                let measured = sides[side].run(time).await?;
+                self.sides[side].push(self.figure.of(&measured));
+            }
+        }
+        Ok(())
+    }
+
+    /// The first side's figure divided by the second's, in each round.
+    pub(crate) fn ratios(&self) -> Vec<f64> {
+        self.sides[0].iter().zip(&self.sides[1]).map(|(ours, baseline)| ours / baseline).collect()
+    }
+
+    /// The unit, the median of each side, and the median of the ratios.
+    pub(crate) fn cells(&self) -> String {
+        let [ours, baseline] = self.sides.clone().map(median);
+        let decimals = self.figure.decimals();
+        format!("{} | {ours:.decimals$} | {baseline:.decimals$} | {:.2}", self.figure.unit(), median(self.ratios()))
+    }
 }
 
 /// What a row compares.

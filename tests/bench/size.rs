@@ -67,13 +67,7 @@ pub(crate) async fn by_parameters(report: &mut Report) -> Result<()> {
 pub(crate) async fn million(report: &mut Report) -> Result<()> {
     let mut cluster = Cluster::start()?;
     let max_size = fill_million(report, &cluster).await?;
-
-    // Measure memory, disk and restarts once every node has applied all writes, and has finished its snapshot.
-    cluster.wait_level()?;
-    for zone in cluster.zones() {
-        let unfinished = zone.data.join(SNAPSHOTS).join(UNFINISHED_SNAPSHOT);
-        until("the snapshot is complete", SNAPSHOT_TIMEOUT, || (!unfinished.exists()).then_some(()))?;
-    }
+    wait_until_settled(&cluster)?;
 
     let resident = cluster.pids().into_iter().map(resident_mib).collect::<Result<Vec<f64>>>()?;
     let data = &cluster.zones()[0].data;
@@ -88,6 +82,16 @@ pub(crate) async fn million(report: &mut Report) -> Result<()> {
         median(seconds.clone()),
         worst(&seconds)
     ));
+    Ok(())
+}
+
+/// Waits until every node has applied all writes, and has finished its snapshot.
+pub(crate) fn wait_until_settled(cluster: &Cluster) -> Result<()> {
+    cluster.wait_level()?;
+    for zone in cluster.zones() {
+        let unfinished = zone.data.join(SNAPSHOTS).join(UNFINISHED_SNAPSHOT);
+        until("the snapshot is complete", SNAPSHOT_TIMEOUT, || (!unfinished.exists()).then_some(()))?;
+    }
     Ok(())
 }
 
@@ -125,7 +129,7 @@ pub(crate) async fn fill_million(report: &mut Report, cluster: &Cluster) -> Resu
     let first = &costs[0];
     let last = &costs[PARTS - 1];
     report.note(format!(
-        "{size} PutParameter String 256 B of new names, 64 callers, 3 nodes: {:.0} a second in the first tenth, {:.0} in the \
+        "{size} PutParameter String 256 B of new names, 64 callers, {nodes} nodes: {:.0} a second in the first tenth, {:.0} in the \
          slowest, {:.0} in the last, which is {:.2} of the first; processor time per write goes from {:.0} to {:.0} µs",
         first.rate,
         costs.iter().map(|cost| cost.rate).fold(f64::INFINITY, f64::min),
@@ -133,6 +137,7 @@ pub(crate) async fn fill_million(report: &mut Report, cluster: &Cluster) -> Resu
         last.rate / first.rate,
         first.cpu_us,
         last.cpu_us,
+        nodes = cluster.zones().len(),
     ));
     Ok(size)
 }
