@@ -62,7 +62,7 @@ async fn save(node: &mut AdminClient, path: &Path, replace: bool) -> Result<Repl
     let Inspection { rows, applied, saved_by, sha256, .. } = &found;
     let explanation = format!(
         "Saved {rows} rows as of log entry {applied}. SHA-256: {sha256}\n\
-         Keep a copy of the seal key of {saved_by}: without it, the file cannot be restored."
+         Only a seal of {saved_by} opens the file. Keep its key file, its shares, or its key in the KMS or HSM."
     );
     Ok(Reply::value(inspection_json(&found), path.display(), explanation))
 }
