@@ -11,7 +11,7 @@ use transfer::file::env::Dialect;
 use transfer::file::{self, EncryptedBySops, Setting};
 use transfer::limits::{FILE_BYTES_MAX, SETTINGS_MAX};
 use transfer::place::{Layout, Place};
-use transfer::update::{self, Input, Job, Options};
+use transfer::update::{self, Action, Input, Job, Options};
 
 pub async fn run(kind: Kind, arguments: &ImportValues) -> Result<()> {
     let new_type = arguments.parameter_type.as_deref().map(|name| serde_json::from_value(name.into())).transpose()?;
@@ -34,7 +34,8 @@ pub async fn run(kind: Kind, arguments: &ImportValues) -> Result<()> {
     }
     report::run(&job, &arguments.options, arguments.shown.output).await?;
 
-    if place.layout != Layout::Secrets && job.rows.iter().any(|row| row.name.contains(char::is_lowercase)) {
+    let mut kept = job.rows.iter().filter(|row| row.action != Action::Delete);
+    if place.layout != Layout::Secrets && kept.any(|row| row.name.contains(char::is_lowercase)) {
         output::note("Some names have lowercase letters. `lockstep exec` keeps them only with --keep-case.");
     }
     Ok(())
