@@ -74,13 +74,15 @@ impl CallerApi {
             }
 
             let body = request.body.to_string().into_bytes();
-            let response = self.gateway.call(self.inner_call(request), request.service, request.operation, body).await;
+            let call = self.inner_call(request);
+            let details = call.details.clone();
+            let response = self.gateway.call(call, request.service, request.operation, body).await;
             match response.ok_or(Unavailable::NoLeader)? {
                 Err(fault) if fault.code == THROTTLING => tokio::time::sleep(IMPORT_THROTTLED_PAUSE).await,
                 Err(fault) => return Err(fault),
                 Ok(response) => {
                     self.usage().response_bytes += response.len();
-                    return Ok(serde_json::from_slice(&response).expect("a response is JSON"));
+                    return Ok(members_of(&response, &details));
                 }
             }
         }
@@ -120,6 +122,15 @@ impl Api for CallerApi {
     }
 }
 
+/// Returns a response as the client does, which adds `AuditLoss` from a header.
+fn members_of(response: &[u8], details: &Details) -> Value {
+    let mut members: Value = serde_json::from_slice(response).expect("a response is JSON");
+    if let Some((_, loss)) = details.values().iter().find(|(name, _)| *name == Details::AUDIT_LOSS) {
+        members["AuditLoss"] = loss.as_str().into();
+    }
+    members
+}
+
 fn too_large(operation: &str) -> Fault {
     let message = format!("{operation} reads up to {} MiB. Use the lockstep command.", IMPORT_READ_BYTES_MAX >> 20);
     Fault::new(FaultKind::Exhausted, "LimitExceededException", message)
@@ -154,6 +165,15 @@ fn remove_request_tokens(value: &mut Value) {
 mod tests {
     use super::*;
     use serde_json::json;
+
+    #[test]
+    fn a_response_tells_of_lost_audit_records() {
+        let details = Details::default();
+        assert_eq!(members_of(b"{}", &details), json!({}));
+
+        details.set(Details::AUDIT_LOSS, "a hole".to_owned());
+        assert_eq!(members_of(b"{}", &details), json!({"AuditLoss": "a hole"}));
+    }
 
     #[test]
     fn only_the_same_write_of_a_retry_has_the_same_id() {
