@@ -201,7 +201,8 @@ fn clashes_after<'p>(edits: &[&'p Edit<'_>], present: &'p Present) -> BTreeMap<&
         }
     }
 
-    let mut clashes = variable::clashes(names.into_iter());
+    // Letters outside ASCII all become underscores, so such names can have one variable and nothing else in common.
+    let mut clashes = variable::clashes(names.into_iter().filter(|name| name.is_ascii()));
     clashes.retain(|name, _| !present.has(name));
     clashes
 }

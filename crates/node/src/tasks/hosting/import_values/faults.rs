@@ -32,8 +32,12 @@ pub(super) fn fault(api: &CallerApi, error: &Error) -> Fault {
 pub(super) fn folder_fault(api: &CallerApi, error: &folder::Error) -> Fault {
     let message = error.to_string();
     match error {
+        // Each denial has a kilobyte of encoded reasons, so only the first one is shown.
+        folder::Error::Unreadable { failures, cause } => {
+            let first = failures.first().map_or("", String::as_str);
+            api.fault(cause, format!("Failed to read {} of its parameters. The first: {first}", failures.len()))
+        }
         folder::Error::Read(ReadError::Call(cause) | ReadError::Value { cause, .. })
-        | folder::Error::Unreadable { cause, .. }
         | folder::Error::Rejected { cause, .. }
         | folder::Error::Unconfirmed(cause) => api.fault(cause, message),
         folder::Error::Conflict(_) => Fault { message, ..PreconditionError::Mismatch.into() },
