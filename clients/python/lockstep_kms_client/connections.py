@@ -1,5 +1,6 @@
 """The channel to a cluster. It is replaced after a fork, and when the client certificate is renewed."""
 
+import contextlib
 import re
 import threading
 import time
@@ -32,6 +33,8 @@ OPTIONS = [
 ]
 #: The pause between probes of a channel without a connection. They fail in this process, and send nothing.
 PROBE_PAUSE_SECONDS = 0.1
+#: How long a broken stream waits for a connection before its next attempt.
+RECONNECT_SECONDS = 0.5
 #: How grpcio reports a failed handshake that waiting does not cure.
 TLS_FAILURE = re.compile("certificate|verification|unknown_ca|wrong_version_number", re.IGNORECASE)
 
@@ -45,16 +48,21 @@ class Connection:
         self.calls = weakref.WeakSet[object]()
         #: False at first, and after a call that no node has responded to.
         self.is_proven = False
+        self._check: grpc.UnaryUnaryMultiCallable[bytes, bytes] = channel.unary_unary("/grpc.health.v1.Health/Check")
+
+    def reconnect(self) -> None:
+        """Waits briefly for a connection. Older versions of grpcio work on one only while a call waits."""
+        with contextlib.suppress(grpc.RpcError):
+            self._check(b"", timeout=RECONNECT_SECONDS, wait_for_ready=True)
 
     def probe(self, deadline: float) -> None:
         """Waits for a ready node. A call would also wait, but would hide the cause, and would sit out a wrong CA."""
-        check: grpc.UnaryUnaryMultiCallable[bytes, bytes] = self.channel.unary_unary("/grpc.health.v1.Health/Check")
         cause = "no node has responded"
         while not self.is_proven:
             if (remaining := deadline - time.monotonic()) <= 0:
                 raise timed_out(cause)
             try:
-                check(b"", timeout=remaining, wait_for_ready=False)
+                self._check(b"", timeout=remaining, wait_for_ready=False)
             except grpc.RpcError as error:
                 if error.code() == grpc.StatusCode.DEADLINE_EXCEEDED:
                     continue

@@ -36,12 +36,14 @@ class ResumedStream(Stream[Response]):
         super().cancel()
         self._call.end()
 
-    def _open(self, rejection: Unauthenticated | None) -> Any:
+    def _open(self, rejection: Unauthenticated | None, is_retry: bool = False) -> Any:
         """Each attempt is a new call, with the current token and certificate."""
         timeout = None if self._request.timeout is None else self._deadline - time.monotonic()
         self._call = self._transport.call(replace(self._request, timeout=timeout))
         self._call.rejection = rejection
         self._call.prepare()
+        if is_retry:
+            self._call.reconnect()
         #: When the current attempt was sent. All its messages are younger.
         self.opened_at = time.monotonic()
         return self._call.send()
@@ -75,7 +77,7 @@ class ResumedStream(Stream[Response]):
                 raise error
 
             if not self._cancelled.wait(pause):
-                self._messages = self._open(rejection)
+                self._messages = self._open(rejection, is_retry=True)
             if self._cancelled.is_set():
                 raise LockstepError("CANCELLED: the stream was cancelled", status="CANCELLED")
 

@@ -119,6 +119,11 @@ class Call:
             message = f"{rejection} Failed to refresh the credentials: {error}"
             raise Unauthenticated(message, rejection.code, rejection.status, rejection.request_id) from error
 
+    def reconnect(self) -> None:
+        """Waits briefly for a connection, unless a node is known to respond."""
+        if not self._connection.is_proven:
+            self._connection.reconnect()
+
     def send(self, as_future: bool = False) -> Any:
         """Starts a prepared attempt."""
         authorization = (("authorization", f"Bearer {self._token.value}"),) if self._token else ()
