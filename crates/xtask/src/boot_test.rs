@@ -3,6 +3,7 @@
 //! `tests/boot/guest.sh` has the steps and their checks. This file makes the packages, and boots the machine once for each phase.
 
 mod guest;
+mod qemu;
 
 use crate::builds::Build;
 use crate::environment::{checkout, note, run, target};

@@ -62,6 +62,9 @@ pub const BENCHMARK: &[Tool] = &[
 /// Merges the counts of profile-guided optimization. Its version is that of LLVM in `rustc -vV`.
 pub const PROFILE_MERGER: Tool = Tool { name: "llvm-profdata-22", package: "llvm-22", probe: "--version" };
 
+/// Installs Debian into a directory.
+pub const BOOTSTRAP: Tool = Tool { name: "mmdebstrap", package: "mmdebstrap", probe: "--version" };
+
 /// Returns the name of an installed program, or else the path of a fetched one.
 pub fn path(tool: &Tool) -> Result<PathBuf> {
     if is_installed(tool) {

@@ -1,5 +1,7 @@
 //! A minimal Debian 12 under qemu, with one processor and no network. At each boot, it runs `guest.sh` from its second disk.
 
+use super::qemu;
+use crate::debian_tools::{self, BOOTSTRAP};
 use crate::environment::{cache, note, run};
 use crate::output::output_of;
 use crate::{debian, package};
@@ -8,7 +10,6 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-const QEMU: &str = "qemu-system-x86_64";
 /// Without procps, so that the machine has no /bin/kill.
 const PACKAGES: &str = "systemd-sysv,udev,dbus,adduser,ca-certificates,needrestart,faketime,linux-image-cloud-amd64";
 const KERNEL_OPTIONS: &str = "root=/dev/vda rw console=ttyS0 quiet panic=1 systemd.show_status=false \
@@ -32,17 +33,14 @@ pub struct Guest {
     directory: PathBuf,
     /// The cached kernel, initrd and untouched disk.
     base: PathBuf,
+    qemu: PathBuf,
 }
 
 impl Guest {
     /// Fails if this machine cannot run a guest.
     pub fn check_host() -> Result<()> {
-        let runs = |program: &str| Command::new(program).arg("--version").output().is_ok();
         let is_root = output_of(Command::new("id").arg("-u"))?.trim() == "0";
-        ensure!(
-            cfg!(target_arch = "x86_64") && is_root && runs(QEMU) && runs("mmdebstrap"),
-            "this test needs x86-64, root, and Debian's packages mmdebstrap and qemu-system-x86"
-        );
+        ensure!(cfg!(target_arch = "x86_64") && is_root, "this test needs x86-64 and root");
         Ok(())
     }
 
@@ -51,14 +49,15 @@ impl Guest {
         let base = base()?;
         run(Command::new("cp").arg("--sparse=always").arg(base.join("root.img")).arg(directory))?;
         make_disk(files, &directory.join("files.img"))?;
-        Ok(Self { directory: directory.to_owned(), base })
+        Ok(Self { directory: directory.to_owned(), base, qemu: qemu::fetch()? })
     }
 
     /// Runs the machine until it resets or powers off. Returns what its console has shown.
     pub fn boot(&self, phase: &str) -> Result<String> {
         let console = format!("{phase}.log");
         let mut qemu = Command::new("timeout");
-        qemu.args(["--foreground", BOOT_TIMEOUT, QEMU, "-accel", "tcg", "-cpu", "max", "-smp", "1", "-m", "2048"]);
+        qemu.args(["--foreground", BOOT_TIMEOUT]).arg(&self.qemu);
+        qemu.args(["-accel", "tcg", "-cpu", "max", "-smp", "1", "-m", "2048"]);
         qemu.args(["-nic", "none", "-display", "none", "-no-reboot", "-serial", &format!("file:{console}")]);
         qemu.args(["-drive", "file=root.img,format=raw,if=virtio"]);
         qemu.args(["-drive", "file=files.img,format=raw,if=virtio,readonly=on"]);
@@ -90,7 +89,8 @@ fn base() -> Result<PathBuf> {
 
     // The mounts of mmdebstrap end with its namespace, even if it is interrupted.
     let mut bootstrap = Command::new("unshare");
-    bootstrap.args(["--mount", "mmdebstrap", "--quiet", "--variant=minbase", "--include", PACKAGES]);
+    bootstrap.arg("--mount").arg(debian_tools::path(&BOOTSTRAP)?);
+    bootstrap.args(["--quiet", "--variant=minbase", "--include", PACKAGES]);
     bootstrap.args(debian::download_settings()?.iter().flat_map(|setting| ["--aptopt", setting]));
     run(bootstrap.arg("bookworm").arg(&root).arg(debian::mirror()?).stdin(Stdio::null()))?;
 
