@@ -12,8 +12,13 @@ fn isolated(test: &str, script: &str) -> Result<()> {
 
 /// As `isolated`, with this number of nodes. `test` is the calling test's name, by which it is rerun in the namespace.
 fn isolated_on(nodes: &str, test: &str, script: &str) -> Result<()> {
+    run_isolated(nodes, &format!("real_servers::{test}"), script)
+}
+
+/// As `isolated_on`, for a test of any module. `test` is its full name.
+pub(crate) fn run_isolated(nodes: &str, test: &str, script: &str) -> Result<()> {
     if !net::is_inside() {
-        return net::inside(&format!("real_servers::{test}"));
+        return net::inside(test);
     }
 
     net::raise_loopback()?;

@@ -12,9 +12,18 @@ import threading
 
 from waiting import PROGRAM_SECONDS_MAX, SECONDS_MAX
 
-LANGUAGES = os.environ.get("LOCKSTEP_TEST_LANGUAGES", "").split() or ["python", "asyncio", "node", "go", "java", "rust"]
 SOURCES = pathlib.Path(__file__).parents[1] / "interop/agents"
 PACKAGES = pathlib.Path(os.environ["LOCKSTEP_TEST_CLIENTS"])
+
+if OLDEST := os.environ.get("LOCKSTEP_TEST_OLDEST_CLIENTS"):
+    INSTALLED = ["python", "asyncio", "node"]
+    PYTHON = [f"{OLDEST}/python/bin/python", "-IB"]
+    NODE, NODE_MODULES = f"{OLDEST}/node/node", pathlib.Path(OLDEST, "node/node_modules")
+else:
+    INSTALLED = ["python", "asyncio", "node", "go", "java", "rust"]
+    PYTHON = ["env", f"PYTHONPATH={PACKAGES / 'python'}", sys.executable, "-BP"]
+    NODE, NODE_MODULES = os.environ["LOCKSTEP_TEST_NODE"], PACKAGES / "node/node_modules"
+LANGUAGES = os.environ.get("LOCKSTEP_TEST_LANGUAGES", "").split() or INSTALLED
 
 
 def build(language, directory):
@@ -22,10 +31,10 @@ def build(language, directory):
     match language:
         case "python" | "asyncio":
             script = "agent.py" if language == "python" else "agent_asyncio.py"
-            return ["env", f"PYTHONPATH={PACKAGES / 'python'}", sys.executable, "-BP", SOURCES / script]
+            return [*PYTHON, SOURCES / script]
         case "node":
-            (directory / "node_modules").symlink_to(PACKAGES / "node/node_modules")
-            return [os.environ["LOCKSTEP_TEST_NODE"], shutil.copy(SOURCES / "agent.mjs", directory)]
+            (directory / "node_modules").symlink_to(NODE_MODULES)
+            return [NODE, shutil.copy(SOURCES / "agent.mjs", directory)]
         case "go":
             compile_with(PACKAGES / "go/go", "vet", SOURCES / "agent.go")
             compile_with(PACKAGES / "go/go", "build", "-o", directory / "agent", SOURCES / "agent.go")

@@ -4,7 +4,6 @@ import asyncio
 import contextlib
 import json
 import os
-import re
 import signal
 import socket
 import subprocess
@@ -15,6 +14,7 @@ import urllib.request
 import grpc
 import protos
 import pytest
+import typed_program
 import wires
 from agents import PACKAGES
 from lockstep_kms_client import AccessKey, AsyncClient, AsyncSecretCache, Client, Condition, PreconditionFailed, Service, Unavailable
@@ -24,45 +24,9 @@ SECRETS = wires.Aws().secrets
 KEY = AccessKey(os.environ["AWS_ACCESS_KEY_ID"], os.environ["AWS_SECRET_ACCESS_KEY"])
 SETTINGS = {"endpoint": protos.ENDPOINT, "region": wires.REGION}
 
-#: Each line with a comment must have an error of that kind, and no other line may have one.
-TYPED_PROGRAM = """\
-from lockstep_kms_client import AsyncClient, Client, SecretCache
-from lockstep_kms_client.api.kms.v1.messages_pb2 import DecryptRequest, EncryptRequest
-from lockstep_kms_client.api.ssm.v1.types_pb2 import PARAMETER_TYPE_STRING
-
-client = Client()
-blob: bytes = client.kms.Encrypt(key_id="a", plaintext=b"1", encryption_context={"a": "b"}, timeout=1).ciphertext_blob
-client.kms.Encrypt(EncryptRequest(key_id="a"))
-client.ssm.PutParameter(type="PARAMETER_TYPE_STRING", tags=[{"key": "a"}], if_match=1)
-client.ssm.PutParameter(type=PARAMETER_TYPE_STRING)
-client.kms.Encript(keyid=3)  # attr-defined
-client.kms.Encrypt(keyid="a")  # call-overload
-client.kms.Encrypt(key_id=3)  # call-overload
-client.kms.Encrypt(DecryptRequest())  # call-overload
-client.kms.Encrypt().plaintext  # attr-defined
-client.kms.Encrypt.pages()  # attr-defined
-client.ssm.PutParameter(type="String")  # call-overload
-client.ssm.PutParameter(if_match=None)  # call-overload
-blob = next(client.kms.ListAliases.pages(limit=1)).aliases[0].alias_name  # assignment
-blob = next(client.parameter_watch.Watch(path="/")).position  # assignment
-blob = SecretCache(client).get("a").secret_string  # assignment
-
-async def main(client: AsyncClient) -> bytes:
-    client.kms.Encrypt()  # unused-coroutine
-    async for page in client.kms.ListAliases.pages():
-        page.keys  # attr-defined
-    return (await client.kms.Encrypt()).ciphertext_blob
-"""
-
 
 def test_mypy_rejects_wrong_calls_and_accepts_right_ones(tmp_path):
-    (tmp_path / "program.py").write_text(TYPED_PROGRAM)
-    command = [PACKAGES / "mypy", "--strict", "--cache-dir", os.devnull, "program.py"]
-    result = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, timeout=SECONDS_MAX)
-
-    lines = enumerate(TYPED_PROGRAM.splitlines(), 1)
-    expected = {(f"program.py:{number}", line.split("# ")[1]) for number, line in lines if "#" in line}
-    assert set(re.findall(r"(\S+): error: .*\[(.+)]$", result.stdout, re.MULTILINE)) == expected, result.stdout + result.stderr
+    typed_program.check(tmp_path)
 
 
 @contextlib.contextmanager

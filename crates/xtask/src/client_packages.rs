@@ -1,5 +1,7 @@
 //! The client packages for Python, Go, Node and Java: code generated from `proto/api`, and the thin layers in `clients`.
 
+pub mod oldest;
+
 use crate::client_tools::ClientTools;
 use crate::clients::{node, npm};
 use crate::debian::write_script;
@@ -164,8 +166,8 @@ impl Packer<'_> {
         let version = version::for_python(VERSION);
         let metadata = format!(
             "Metadata-Version: 2.1\nName: {NAME}\nVersion: {version}\nSummary: {DESCRIPTION}\nLicense: Apache-2.0\n\
-             Requires-Python: >=3.10\nRequires-Dist: grpcio>=1.60\nRequires-Dist: protobuf>=4.22\n\
-             Provides-Extra: types\nRequires-Dist: types-protobuf; extra == 'types'\n"
+             Requires-Python: >=3.10\nRequires-Dist: grpcio>=1.60\nRequires-Dist: protobuf>=4.25\n\
+             Provides-Extra: types\nRequires-Dist: types-protobuf>=4.25.0.20240410; extra == 'types'\n"
         );
         let wheel = "Wheel-Version: 1.0\nGenerator: lockstep\nRoot-Is-Purelib: true\nTag: py3-none-any\n";
         write(&directory.join(format!("{name}-{version}.dist-info")), &[("METADATA", &metadata), ("WHEEL", wheel)])?;
@@ -209,7 +211,7 @@ impl Packer<'_> {
         }
         let manifest = json!({
             "name": NAME, "version": VERSION, "description": DESCRIPTION, "license": "Apache-2.0", "type": "module",
-            "exports": { ".": "./index.mjs", "./*": "./*" }, "engines": { "node": ">=20" },
+            "exports": { ".": "./index.mjs", "./*": "./*" }, "engines": { "node": ">=20.1" },
             "dependencies": dependencies,
         });
         write(directory, &[("package.json", &manifest.to_string())])?;

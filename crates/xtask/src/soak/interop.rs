@@ -4,7 +4,7 @@ use crate::builds::Build;
 use crate::environment::{run, scratch};
 use crate::nextest::Test;
 use crate::prerequisites::Prerequisite;
-use crate::storage_servers;
+use crate::{client_packages, deploy_tools, storage_servers};
 use anyhow::{Result, ensure};
 use std::process::{Command, Stdio};
 
@@ -29,7 +29,12 @@ pub fn run_test(name: &str) -> Result<()> {
     for needed in Prerequisite::of(&Test { suite: SUITE.to_owned(), name: name.to_owned(), is_of_first_tier: false }) {
         needed.provide(&mut test)?;
     }
-    test.envs(storage_servers::fetch()?).envs(Build::Test.variables()?);
+    match name.split("::").next() {
+        Some("chart") => test.envs(deploy_tools::kubernetes_clients()?),
+        Some("oldest_clients") => test.envs([client_packages::oldest::install()?]),
+        _ => test.envs(storage_servers::fetch()?),
+    };
+    test.envs(Build::Test.variables()?);
     test.envs(scratch().map(|directory| ("TMPDIR", directory)));
     run(test.args(["--exact", &format!("{MODULE}{name}")]))
 }
