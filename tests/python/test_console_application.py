@@ -396,6 +396,22 @@ def test_a_developer_edits_the_members_of_a_json_secret(developer, json_shop):
     assert json.loads(secret(shop.staging)) == {"password": "theirs", "port": 9090}
 
 
+def test_an_edited_object_does_not_become_a_string(developer, json_shop):
+    name = json_shop.staging
+    secrets.put_secret_value(SecretId=name, SecretString='{"db": {"user": "old"}}')
+    developer.visit([name])
+    developer.click("Read the names")
+    developer.edit("db", name, '{"user": "new",}')
+    assert developer.review() == [(name, "db", "Cannot be saved")]
+    developer.submit("Back to the draft")
+
+    developer.use("db", name, "Edit")
+    developer.enter(".grid textarea", '{"user": "new"}\n')
+    developer.review()
+    developer.submit("Save 1 change")
+    assert secret(name) == '{"db": {"user": "new"}}'
+
+
 def test_an_administrator_promotes_members_and_rolls_a_secret_back(root, json_shop):
     shop = json_shop
     before = secret(shop.prod)

@@ -5,7 +5,7 @@ import { closeEditor, openEditor } from './application_editor.js';
 import { isDenial } from './application_environment.js';
 import { guardDraft } from './application_leave.js';
 import { Refusal } from './aws.js';
-import { isJson } from './json_text.js';
+import { isContainer, isJson } from './json_text.js';
 import { notice, REVEALED_SECONDS } from './ui.js';
 
 /** @typedef {import('./application_cell.js').Cell} Cell */
@@ -48,9 +48,13 @@ export async function edit(cell) {
   const before = cell.edit;
   // The version is fixed now. A later read of the column must not hide a colleague's change.
   const Seen = before ? before.Seen : environment.seenOf(name);
-  const ValueType = before?.Action === 'copy' ? promotedType(sourceOf(cell.sheet, before), environment, name, text) : before?.ValueType;
+  const drafted = before?.Action === 'copy' ? promotedType(sourceOf(cell.sheet, before), environment, name, text) : before?.ValueType;
+  // Without a type, the node would store an object with a typo or a final line feed as a string.
+  const isStructure = environment.entries.get(name)?.type === 'Json' && isContainer(text);
+  const ValueType = drafted ?? (isStructure ? 'Json' : undefined);
 
-  openEditor(cell, text, (Value) => {
+  openEditor(cell, text, (typed) => {
+    const Value = ValueType === 'Json' ? typed.trim() : typed;
     if (Value !== text) stage(cell.sheet, environment, { Action: 'put', Path: environment.path, Name: name, Seen, Value, ValueType });
     else if (before) stage(cell.sheet, environment, before);
     else undo(cell);
@@ -128,7 +132,7 @@ function stageCopy(sheet, source, destination, name) {
  */
 function promotedType(source, destination, name, value, drafted) {
   const type = drafted ?? source.entries?.get(name)?.type;
-  if (source.kind === 'Secret') return type === 'Json' && !isJson(value) ? 'String' : type;
+  if (source.kind === 'Secret') return drafted ?? (type === 'Json' && !isJson(value) ? 'String' : type);
   return destination.entries?.get(name)?.type === 'SecureString' ? 'SecureString' : (type ?? 'SecureString');
 }
 
