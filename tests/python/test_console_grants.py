@@ -22,7 +22,7 @@ ROWS = "return [...arguments[0].querySelectorAll('tbody tr')].map((row) => [...r
 REPLACE_RESPONSES = """
 const [status, body] = arguments;
 window.realFetch = window.fetch;
-const isChange = (request) => /[.](Grant|Revoke)Access$/.test(request?.headers?.['x-amz-target']);
+const isChange = (request) => /[.](GrantAccess|RevokeAccess|OffboardPerson)$/.test(request?.headers?.['x-amz-target']);
 window.fetch = async (url, request) => (isChange(request) ? new Response(body, { status }) : window.realFetch.call(window, url, request));
 """
 
@@ -56,7 +56,7 @@ class AccessPage(Page):
 
     @contextlib.contextmanager
     def responses_replaced(self, status, body):
-        """The page gets this response to each call of GrantAccess and RevokeAccess."""
+        """The page gets this response to each call of GrantAccess, RevokeAccess and OffboardPerson."""
         self.run(REPLACE_RESPONSES, status, body)
         try:
             yield

@@ -147,6 +147,16 @@ def test_an_administrator_offboards_a_person(page, unique):
     page.sees("No known access remains, except for what you have accepted.")
 
 
+def test_an_offboarding_without_a_report_has_an_unknown_result(page, unique):
+    create_user(unique)
+    page.sign_in().open(f"access/offboard?person={unique}")
+    page.press("Offboard…", OUTCOME)
+    with page.responses_replaced(503, "{}"):
+        page.press("Offboard", "dialog")
+        page.sees("Some or all of its changes may have been made")
+    assert page.texts(f"{OUTCOME} h2") == ["The last attempt has no report. This list is from before it."]
+
+
 def test_a_membership_is_ended_on_the_page_of_the_group_or_of_the_user(page, unique):
     IAM.CreateGroup(GroupName=unique)
     names = [f"{unique}-{number}" for number in range(3)]
@@ -198,7 +208,7 @@ def test_a_role_is_deleted_and_no_failed_deletion_lifts_its_deny(page, unique):
     page.sign_in_as(unique)
     page.open(f"iam/roles/{unique}")
     page.press("Delete role…")
-    assert all(name in page.one("dialog").text for name in (managed, "no-reads", f"profile-{unique}"))
+    assert all(name in page.one("dialog").text for name in (managed, "no-reads", f"profile-{unique}", "key policy"))
     page.check_accessibility()
     page.press("Delete role", "dialog")
     page.sees("not authorized to perform: iam:DetachRolePolicy")

@@ -66,13 +66,17 @@ export const warning = (message, kind = 'warn') => h('p', { class: `finding ${ki
 
 /**
  * Calls an operation of the access review. `command` has the words of `lockstep access` for the same job.
- * @type {(operation: string, input: object, command?: string[]) => Promise<any>}
+ * @type {(operation: string, input: Record<string, unknown>, command?: string[]) => Promise<any>}
  */
 export async function callAccess(operation, input, command) {
   if (command) listeners.command(['lockstep', 'access', ...command.map(quoted), '--region', session.region].join(' '));
   try {
     return await callNewer('LockstepAccessReview', operation, input);
   } catch (/** @type {any} */ cause) {
+    // A job is several changes, so it can stop between two.
+    if (input.DryRun === false && (cause.code === 'No answer' || cause.status >= 500)) {
+      throw new Refusal('The result is unknown', 'No node has reported the end of this job. Some or all of its changes may have been made.');
+    }
     if (cause.code === 'ValidationException') throw new InputError(sentence(cause.message));
     throw cause.code === 'InvalidRequestException' ? new Refusal('This cannot be done', sentence(cause.message)) : cause;
   }

@@ -21,7 +21,10 @@ export async function offboardingPage(person) {
     const Accept = [...accepted];
     const command = ['offboard', '--person', person, ...Accept.flatMap((id) => ['--accept', id]), ...(DryRun ? ['--dry-run'] : [])];
     /** @type {Report} */
-    const report = await callAccess('OffboardPerson', { Person: person, Accept, DryRun }, command);
+    const report = await callAccess('OffboardPerson', { Person: person, Accept, DryRun }, command).catch((cause) => {
+      place.querySelector('h2')?.replaceChildren('The last attempt has no report. This list is from before it.');
+      throw cause;
+    });
 
     // A finding that has ended meanwhile needs no acceptance.
     for (const id of Accept) if (!report.Findings.some(({ Id, Accepted }) => Accepted && Id === id)) accepted.delete(id);

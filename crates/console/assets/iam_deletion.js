@@ -66,6 +66,7 @@ export async function askToDelete(kind, name) {
   };
   const content = [
     h('p', {}, found.length || kind === 'Role' ? EFFECTS[kind] : 'The user has no access keys, policies or groups.', ' This cannot be undone.'),
+    h('p', {}, `If a key policy names only this ${noun}, nobody can use or manage that key until an operator resets its policy.`),
     found.map((dependent) => h('div', {}, h('h3', { class: 'muted' }, dependent.title), h('ul', {}, dependent.items.map((item) => h('li', {}, h('code', {}, item[dependent.name])))))),
   ];
 
