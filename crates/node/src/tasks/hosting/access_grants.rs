@@ -123,12 +123,19 @@ async fn revoke_access(
     let grants = parse_grant(request.path(), request.access())?;
     let grantee = parse_grantee(request.grantee.clone().unwrap_or_default())?;
     let is_dry_run = request.dry_run();
+    let may_have_run = call.attempt.is_retry && !is_dry_run;
 
     let api = jobs.api(&call, "RevokeAccess", ACCESS_JOB_TIME_MAX)?;
     let regions_api = api.clone();
     let job = async move |account: Account| -> anyhow::Result<RevokeAccessResponse> {
         let subject = Subject::parse(&account, &grantee).await?;
-        let revocation = Revocation::new(&account, &subject, &grants).await?;
+        let revocation = match Revocation::new(&account, &subject, &grants).await {
+            Err(cause) if may_have_run => {
+                return Err(cause.context("an earlier attempt may have revoked it. In this one"));
+            }
+            planned => planned?,
+        };
+
         let mut response = RevokeAccessResponse::default().with_principal(revocation.principal.clone());
         for policy in &revocation.policies {
             if !is_dry_run {
