@@ -42,6 +42,7 @@ ELSEWHERE = [
     ("docs/import.md", "", "tests/python/test_import.py"),
     ("docs/kubernetes.md", "create-open-id-connect-provider", "tests/python/test_real_kubernetes.py"),
     ("docs/kubernetes.md", "helm install", "tests/python/test_helm.py"),
+    ("docs/kubernetes.md", "OnDelete", "tests/python/test_real_chart.py"),
     ("docs/load-balancers.md", "", "tests/interop/load_balancers.rs"),
     ("docs/onboarding.md", "access offboard", "tests/python/test_offboard.py"),
     ("docs/production.md", "operator credential create", "tests/deploy/readme.rs"),

@@ -104,7 +104,8 @@ fn an_addition_touches_the_files_that_the_page_names() {
     let (operation, service) = text.split_once("## A service").expect("the page has two parts");
     // Services use each other, and templates use all of them. That is not part of adding a service.
     let users_of_operations =
-        ["cli", "consistency", "load-generator", "lockstep", "provision", "template", "transfer"].map(str::to_owned);
+        ["access-grants", "cli", "consistency", "load-generator", "lockstep", "provision", "template", "transfer"]
+            .map(str::to_owned);
     let users_of_services = [&crate::services()[..], &users_of_operations].concat();
 
     // An existing operation and an existing service stand for new ones. The page must name each file that has them.
