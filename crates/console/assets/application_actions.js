@@ -1,15 +1,14 @@
 // What the buttons of cells and columns do. They read values and change the draft. Only application_review.js saves.
 
-import { isRevealed, missingIn } from './application_column.js';
 import { closeEditor, openEditor } from './application_editor.js';
 import { isDenial } from './application_environment.js';
-import { guardDraft } from './application_leave.js';
+import { isRevealed, missingIn, sourceOf, storedValue } from './application_lookup.js';
+import { stage } from './application_stage.js';
 import { Refusal } from './aws.js';
 import { isContainer, isJson } from './json_text.js';
 import { notice, REVEALED_SECONDS } from './ui.js';
 
 /** @typedef {import('./application_cell.js').Cell} Cell */
-/** @typedef {import('./application_draft.js').Edit} Edit */
 /** @typedef {import('./application_environment.js').Environment} Environment */
 /** @typedef {import('./application_environment.js').Reading} Reading */
 /** @typedef {import('./application_values.js').Sheet} Sheet */
@@ -113,13 +112,6 @@ export async function toggleColumn(sheet, column) {
   if (failures.length) throw failures.find((failure) => !isDenial(failure)) ?? failures[0];
 }
 
-/** @type {(sheet: Sheet, environment: Environment, edit: Edit) => void} */
-export function stage(sheet, environment, edit) {
-  guardDraft();
-  sheet.draft.set(edit);
-  environment.shown.delete(edit.Name);
-}
-
 /** @type {(sheet: Sheet, source: Environment, destination: Environment, name: string) => void} */
 function stageCopy(sheet, source, destination, name) {
   const from = { SourcePath: source.path, SourceSeen: source.seenOf(name) };
@@ -136,12 +128,6 @@ function promotedType(source, destination, name, value, drafted) {
   return destination.entries?.get(name)?.type === 'SecureString' ? 'SecureString' : (type ?? 'SecureString');
 }
 
-/** @type {(sheet: Sheet, edit: Edit) => Environment} The environment with the stored value that an edit uses. */
-export const sourceOf = (sheet, { Path, SourcePath = Path }) => environmentOf(sheet, SourcePath);
-
-/** @type {(sheet: Sheet, path: string) => Environment} */
-export const environmentOf = (sheet, path) => /** @type {Environment} */ (sheet.environments.find((environment) => environment.path === path));
-
 /**
  * Returns what a cell would have after the draft is saved.
  * @param {Cell} cell
@@ -152,14 +138,6 @@ async function valueOf({ sheet, environment, name, edit: drafted }) {
   const value = await storedValue(source, name);
   if (value === undefined) throw new Refusal('Not found', `Somebody has deleted ${source.fullName(name)}.`);
   return value;
-}
-
-/** @type {(environment: Environment, name: string) => Promise<string | undefined>} */
-export async function storedValue(environment, name) {
-  const { value, failure } = (await environment.read([name])).get(name) ?? {};
-  if (!failure) return value;
-  environment.shown.set(name, { failure });
-  throw failure;
 }
 
 /** @type {(sheet: Sheet, environment: Environment, readings: Map<string, Reading>) => void} */

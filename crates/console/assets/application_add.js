@@ -1,7 +1,7 @@
 // The dialog that adds a name to the draft, with a value for each environment.
 
-import { stage } from './application_actions.js';
 import { closeEditor } from './application_editor.js';
+import { stage } from './application_stage.js';
 import { ask, field, InputError } from './ui.js';
 
 const TYPES = {

@@ -1,6 +1,7 @@
 // The head of an environment's column: its path, what is known about it, and the actions on all its rows.
 
 import { isDenial } from './application_environment.js';
+import { isRevealed, missingIn } from './application_lookup.js';
 import { countOf } from './bulk.js';
 import { button, h, to } from './ui.js';
 
@@ -43,17 +44,4 @@ function statusOf({ kind, entries, failure, seen }) {
   if (failure) return isDenial(failure) ? `You may not ${kind === 'Secret' ? 'read' : 'list'} it` : 'Failed to load';
   if (!entries) return 'Not read yet';
   return kind === 'Secret' && !seen ? 'No such secret yet' : countOf(entries.size, 'name');
-}
-
-/** @param {Environment} environment */
-export const isRevealed = ({ shown }) => [...shown.values()].some(({ value }) => value !== undefined);
-
-/**
- * Returns the names of a column that the next one lacks, apart from those that the draft changes in either.
- * @type {(sheet: import('./application_values.js').Sheet, column: number) => string[]}
- */
-export function missingIn({ environments, draft }, column) {
-  const [source, next] = environments.slice(column);
-  const names = [...(source.entries?.keys() ?? [])];
-  return names.filter((name) => next?.lacks(name) && !draft.get(source.path, name) && !draft.get(next.path, name));
 }

@@ -1,7 +1,7 @@
 // The preview of a draft, and its atomic save. The node plans both, and finds the conflicts.
 
-import { environmentOf, sourceOf, storedValue } from './application_actions.js';
 import { closeEditor } from './application_editor.js';
+import { environmentOf, sourceOf, storedValue } from './application_lookup.js';
 import { fitToPlan, hasProblems, hiddenChange, isUncertain, planView, writesOf } from './application_plan.js';
 import { Refusal } from './aws.js';
 import { callNewer, countOf, typeOf } from './bulk.js';
