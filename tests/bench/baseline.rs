@@ -5,7 +5,7 @@
 
 use crate::cost::{memory_mib, resident_mib};
 use crate::generator::Pace;
-use crate::mix::{HEADLINE, LockstepMix};
+use crate::mix::LockstepMix;
 use crate::report::{Report, median, worst};
 use crate::shapes::{self, Figure, Paired, ROUND, SATURATING, Side};
 use crate::signed::credentials;
@@ -79,7 +79,7 @@ fn baseline_options() -> Result<Options> {
     Ok(Options { program: Some(PathBuf::from(program)), ..Options::default() })
 }
 
-async fn measure_footprint(report: &mut Report, options: Options) -> Result<Footprint> {
+async fn measure_footprint(report: &Report, options: Options) -> Result<Footprint> {
     let cluster = Cluster::start_with(Options { nodes: 1, ..options })?;
     size::fill_million(report, &cluster).await?;
     size::wait_until_settled(&cluster)?;
@@ -98,7 +98,7 @@ async fn measure_footprint(report: &mut Report, options: Options) -> Result<Foot
 
 async fn measure_mix(paired: &mut Paired, baseline: Options) -> Result<()> {
     let ours = LockstepMix::start().await?;
-    let theirs = LockstepMix::start_with(HEADLINE, baseline).await?;
+    let theirs = LockstepMix::start_with(baseline).await?;
 
     let loads = [ours.load()?, theirs.load()?];
     for load in &loads {

@@ -1,10 +1,7 @@
-//! The cost of Encrypt over TLS for three ways to authenticate one role: a bearer token and a client certificate, each
-//! compared with a SigV4 signature.
+//! A load of the training: Encrypt over TLS by one role, with a SigV4 signature, a bearer token and a client certificate.
 
-use crate::cost::{Cost, Servers};
 use crate::encrypt;
 use crate::load::closed_loop;
-use crate::report::{Report, Row};
 use crate::signed::{GrpcCall, assume_role, credentials, now};
 use anyhow::{Context as _, Result};
 use client::{Client, Credentials, Scope, Signing};
@@ -25,9 +22,11 @@ use tonic::transport::{Channel, Endpoint};
 
 const CONNECTIONS: usize = 4;
 const CALLERS: usize = 64;
+/// The length of each load.
+const TIME: Duration = Duration::from_secs(1);
 
 /// The node runs on processor 0. The three loads take turns. Returns the running cluster.
-pub(crate) async fn one_node(report: &mut Report) -> Result<Cluster> {
+pub(crate) async fn one_node() -> Result<Cluster> {
     let cluster = Cluster::start_with(Options { nodes: 1, processor: Some(0), tls: true, ..Options::default() })?;
     let endpoint = &cluster.zones()[0].endpoint;
     // The certificate by which clients verify the node.
@@ -61,29 +60,14 @@ pub(crate) async fn one_node(report: &mut Report) -> Result<Cluster> {
     let token = HeaderMap::from_iter([(hyper::header::AUTHORIZATION, token.parse()?)]);
     let plain = tls.with_no_client_auth();
 
-    let servers = Servers::of(&cluster);
-    let mut costs = [const { Vec::new() }; 3];
-    for _ in 0..report.rounds() {
-        let authentications = [(&plain, &signature), (&plain, &token), (&with_certificate, &HeaderMap::new())];
-        for ((tls, headers), costs) in authentications.into_iter().zip(&mut costs) {
-            let mut calls: Vec<GrpcCall<EncryptRequest, EncryptResponse>> = Vec::new();
-            for _ in 0..CONNECTIONS {
-                let call = GrpcCall::plain(&channel(authority, tls).await?, encrypt::PATH, message.clone());
-                calls.extend(std::iter::repeat_n(call.with_headers(headers.clone()), CALLERS / CONNECTIONS));
-            }
-            costs.push(
-                servers
-                    .cost(closed_loop(calls, report.round_duration(), |call| async { call.send().await.map(drop) }))
-                    .await?,
-            );
+    let no_headers = HeaderMap::new();
+    for (tls, headers) in [(&plain, &signature), (&plain, &token), (&with_certificate, &no_headers)] {
+        let mut calls: Vec<GrpcCall<EncryptRequest, EncryptResponse>> = Vec::new();
+        for _ in 0..CONNECTIONS {
+            let call = GrpcCall::plain(&channel(authority, tls).await?, encrypt::PATH, message.clone());
+            calls.extend(std::iter::repeat_n(call.with_headers(headers.clone()), CALLERS / CONNECTIONS));
         }
-    }
-
-    let [signed, by_token, by_certificate] = costs.map(|rounds| Cost::median(&rounds));
-    for (how, cost) in [("token", by_token), ("certificate", by_certificate)] {
-        let what = format!("Encrypt 256 B, gRPC, TLS, by {how}");
-        let nodes = "1 node, 1 core";
-        report.row(Row { what, nodes, cost, baseline: "the same by signature", baseline_cost: signed.clone() });
+        closed_loop(&cluster, calls, TIME, |call| async { call.send().await.map(drop) }).await?;
     }
     Ok(cluster)
 }

@@ -3,10 +3,8 @@
 //! The few messages of its API that are needed are defined here: <https://etcd.io/docs/v3.4/dev-guide/api_reference_v3/>
 
 use crate::connection::Call;
-use crate::cost::{Cost, Servers};
 use crate::generator::Load;
 use crate::h2load::Request;
-use crate::load::closed_loop;
 use crate::signed::{GrpcCall, channels};
 use anyhow::Result;
 use std::path::PathBuf;
@@ -154,30 +152,6 @@ impl Etcd {
         let try_put = || async { etcd.put_call(0).send().await.ok() };
         until_async("etcd takes a put", START_TIMEOUT, try_put).await?;
         Ok(etcd)
-    }
-
-    /// Returns the cost of puts by 64 callers, each with its own key.
-    pub(crate) async fn put(&self, time: Duration) -> Result<Cost> {
-        let callers = (0..CALLERS).map(|n| self.put_call(n)).collect();
-        let load = closed_loop(callers, time, |call| async { call.send().await.map(drop) });
-        Servers::baseline(self.pids()).cost(load).await
-    }
-
-    /// Returns the cost of linearizable gets by 64 callers.
-    pub(crate) async fn get(&self, time: Duration) -> Result<Cost> {
-        let get = |n: usize| GrpcCall::<_, Reply>::plain(self.channel(n), GET_PATH, get_request(n));
-        let load = closed_loop((0..CALLERS).map(get).collect(), time, |call| async { call.send().await.map(drop) });
-        Servers::baseline(self.pids()).cost(load).await
-    }
-
-    /// Returns a put of one key at the leader.
-    pub(crate) async fn put_at_leader(&self) -> Result<Request> {
-        Ok(Request::grpc(&self.endpoints[self.wait_leader().await?], PUT_PATH, &put_request(0)))
-    }
-
-    /// Returns a linearizable get of that key at the leader.
-    pub(crate) async fn get_at_leader(&self) -> Result<Request> {
-        Ok(Request::grpc(&self.endpoints[self.wait_leader().await?], GET_PATH, &get_request(0)))
     }
 
     /// Returns puts of `keys` keys at one member.

@@ -13,6 +13,7 @@ use std::time::{Duration, Instant};
 use tests::{Cluster, metrics, series};
 use tokio::task::JoinHandle;
 
+const HEAD: &str = "| event | median, ms | worst, ms |\n| --- | ---: | ---: |";
 /// Interval between the attempts of the probe. They overlap, so an attempt that waits for a dead leader does not delay
 /// the others.
 const PROBE_EVERY: Duration = Duration::from_millis(10);
@@ -41,17 +42,9 @@ pub(crate) async fn leader_kill(report: &mut Report) -> Result<()> {
         etcd_downtimes.push(kill_etcd_leader(&mut etcd).await?);
     }
 
-    let trials = downtimes.len();
-    report.note(format!(
-        "leader kill -9 to the next acknowledged write at a survivor, under load, 3 nodes, {trials} trials: \
-         median {:.2} s, p99 {:.2} s; lower bound, until the election begins: median {:.2} s; \
-         etcd at its defaults: median {:.2} s, p99 {:.2} s",
-        median(downtimes.clone()),
-        worst(&downtimes),
-        median(election_delays),
-        median(etcd_downtimes.clone()),
-        worst(&etcd_downtimes),
-    ));
+    add_row(report, "kill -9 of the leader", downtimes);
+    add_row(report, "of that, until the election begins", election_delays);
+    add_row(report, "kill -9 of etcd's leader, at its defaults", etcd_downtimes);
     Ok(())
 }
 
@@ -86,18 +79,16 @@ pub(crate) async fn transfer(report: &mut Report) -> Result<()> {
             bail!("leadership was not handed over");
         }
     }
-    report.note(format!(
-        "planned transfer under load, 3 nodes, {} trials: longest gap between acknowledged writes, with one \
-         write every {} ms: median {:.0} ms, worst {:.0} ms; without a transfer: median {:.0} ms, \
-         worst {:.0} ms",
-        gaps.len(),
-        PROBE_EVERY.as_millis(),
-        median(gaps.clone()) * 1e3,
-        worst(&gaps) * 1e3,
-        median(baseline_gaps.clone()) * 1e3,
-        worst(&baseline_gaps) * 1e3,
-    ));
+
+    add_row(report, "a planned transfer", gaps);
+    add_row(report, "no transfer", baseline_gaps);
     Ok(())
+}
+
+fn add_row(report: &mut Report, event: &str, seconds: Vec<f64>) {
+    let worst_ms = worst(&seconds) * 1e3;
+    let median_ms = median(seconds) * 1e3;
+    report.line(HEAD, format!("| {event} | {median_ms:.0} | {worst_ms:.0} |"));
 }
 
 /// Kills Lockstep's leader. Returns the seconds until the next acknowledged write, and until the election begins.

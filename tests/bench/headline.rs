@@ -17,6 +17,7 @@ const WARM_UP: Pace = Pace::Callers(16);
 const HEAD: &str = "\
 | system | calls/s | p50, ms | p99, ms | CPU, µs | lowest rate missed |
 | --- | ---: | ---: | ---: | ---: | ---: |";
+const STEADY_HEAD: &str = "| load | calls/s | p50, ms | p99, ms | CPU, µs |\n| --- | ---: | ---: | ---: | ---: |";
 
 /// Searches the rates of both systems in alternating steps.
 pub(crate) async fn highest_rates(report: &mut Report) -> Result<()> {
@@ -33,15 +34,8 @@ pub(crate) async fn highest_rates(report: &mut Report) -> Result<()> {
         theirs.step(&bao.load()?).await;
     }
 
-    let ours = ours.finish(report)?;
-    let theirs = theirs.finish(report)?;
-    report.note(format!(
-        "Lockstep serves {:.1} times the rate of OpenBao.",
-        f64::from(ours.rate) / f64::from(theirs.rate)
-    ));
-    let cores = ours.cpu_us / 1_000.0;
-    report.note(format!("Its three nodes together use {cores:.2} cores for each 1,000 calls a second at that rate."));
-    Ok(())
+    ours.finish(report)?;
+    theirs.finish(report)
 }
 
 /// The mix at a fixed rate and at saturation, each for long enough to take a profile.
@@ -57,7 +51,7 @@ pub(crate) async fn steady_load(report: &mut Report) -> Result<()> {
         let before = servers.processor_seconds()?;
         let Measured { calls, rate, p50_ms, p99_ms } = load.run(pace, TIME).await?;
         let cpu_us = (servers.processor_seconds()? - before) * 1e6 / calls as f64;
-        report.note(format!("{name}: {rate:.0} calls/s, p50 {p50_ms:.1} ms, p99 {p99_ms:.1} ms, CPU {cpu_us:.0} µs"));
+        report.line(STEADY_HEAD, format!("| {name} | {rate:.0} | {p50_ms:.1} | {p99_ms:.1} | {cpu_us:.0} |"));
     }
     Ok(())
 }
@@ -115,13 +109,13 @@ impl System {
         Ok(Trial { rate, measured, cpu_us })
     }
 
-    /// Reports the highest rate that held, and returns its trial.
-    fn finish(self, report: &mut Report) -> Result<Trial> {
+    /// Reports the highest rate that held.
+    fn finish(self, report: &mut Report) -> Result<()> {
         let system = self.name;
         let trial = *self.search.highest_held().with_context(|| format!("{system} missed every rate"))?;
         let Trial { rate, measured: Measured { p50_ms, p99_ms, .. }, cpu_us } = trial;
         let missed = self.search.lowest_missed().map_or("none".to_owned(), |rate| rate.to_string());
         report.line(HEAD, format!("| {system} | {rate} | {p50_ms:.1} | {p99_ms:.1} | {cpu_us:.0} | {missed} |"));
-        Ok(trial)
+        Ok(())
     }
 }

@@ -1,6 +1,5 @@
 //! `lockstep parameter import` at the default request rates: its time, and its effect on the latency of another account.
 
-use crate::command::check_rows;
 use crate::flood::{SETTLE, p99_ms};
 use crate::h2load::Request;
 use crate::parameters;
@@ -10,12 +9,10 @@ use anyhow::{Context as _, Result, ensure};
 use serde::Deserialize;
 use std::time::{Duration, Instant};
 use tempfile::TempDir;
-use tests::{Cluster, HttpRelay, Options, program, scratch};
+use tests::{Cluster, Options, program, scratch};
 use tokio::process::Command;
 
-const TIMES: &str = "| import | atomic, s | single calls, s | ratio |\n| --- | ---: | ---: | ---: |";
-const LATENCIES: &str =
-    "| another account calls | p99 alone, ms | p99 beside imports, ms | ratio |\n| --- | ---: | ---: | ---: |";
+const HEAD: &str = "| import | time, s | p99 of another account alone, ms | beside imports, ms | ratio |\n| --- | ---: | ---: | ---: | ---: |";
 const FILE: &str = "settings.env";
 
 /// A row of the command's output.
@@ -36,35 +33,26 @@ struct Importer {
 }
 
 /// Measures at the leader of three nodes.
-pub(crate) async fn beside_single_calls(report: &mut Report) -> Result<()> {
+pub(crate) async fn time_and_latency(report: &mut Report) -> Result<()> {
     let size = if report.is_quick() { 200 } else { 1_000 };
     let cluster = Cluster::start_with(Options { request_rates: true, ..Options::default() })?;
     let leader = cluster.wait_leader()?;
     let term = cluster.status(leader)?.term;
     let endpoint = &cluster.zones()[leader].endpoint;
 
-    compare_times(report, &cluster, endpoint, size).await?;
-    compare_latencies(report, &cluster, endpoint, size).await?;
+    let mut seconds = Vec::new();
+    for _ in 0..report.rounds() {
+        seconds.push(Importer::create(&cluster, size)?.time_import(endpoint).await?);
+    }
+    let latencies = compare_latencies(report, &cluster, endpoint, size).await?;
+    report.line(HEAD, format!("| {size} SecureStrings | {:.2} | {latencies} |", median(seconds)));
+
     ensure!(cluster.status(leader)?.term == term, "an import has caused an election");
     Ok(())
 }
 
-async fn compare_times(report: &mut Report, cluster: &Cluster, endpoint: &str, size: usize) -> Result<()> {
-    let older_node = HttpRelay { endpoint: endpoint.to_owned(), unknown_targets: Some("LockstepValues.") }.start()?;
-    let mut atomic = Vec::new();
-    let mut single = Vec::new();
-    for _ in 0..report.rounds() {
-        atomic.push(Importer::create(cluster, size)?.time_import(endpoint).await?);
-        single.push(Importer::create(cluster, size)?.time_import(&older_node).await?);
-    }
-
-    let ratio = median_ratio("time", &atomic, &single);
-    let line = format!("| {size} SecureStrings | {:.2} | {:.2} | {ratio:.3} |", median(atomic), median(single));
-    report.line(TIMES, line);
-    Ok(())
-}
-
-async fn compare_latencies(report: &mut Report, cluster: &Cluster, endpoint: &str, size: usize) -> Result<()> {
+/// Returns the cells about the reads of another account.
+async fn compare_latencies(report: &Report, cluster: &Cluster, endpoint: &str, size: usize) -> Result<String> {
     cluster.client(0).ssm().put_parameter(parameters::put_request(0)).await?;
     let time = report.round_duration();
     let mut alone = Vec::new();
@@ -80,15 +68,9 @@ async fn compare_latencies(report: &mut Report, cluster: &Cluster, endpoint: &st
         beside.push(tokio::try_join!(p99_ms(&read, time), importer.keep_importing(endpoint, SETTLE + time))?.0);
     }
 
-    let ratio = median_ratio("p99", &beside, &alone);
-    report.line(LATENCIES, format!("| GetParameter | {:.1} | {:.1} | {ratio:.2} |", median(alone), median(beside)));
-    Ok(())
-}
-
-fn median_ratio(what: &str, figures: &[f64], baselines: &[f64]) -> f64 {
-    let ratios: Vec<f64> = figures.iter().zip(baselines).map(|(figure, baseline)| figure / baseline).collect();
-    progress(&format!("{what}, ratio in each round: {ratios:.3?}"));
-    median(ratios)
+    let ratios: Vec<f64> = beside.iter().zip(&alone).map(|(beside, alone)| beside / alone).collect();
+    progress(&format!("p99, ratio in each round: {ratios:.2?}"));
+    Ok(format!("{:.1} | {:.1} | {:.2}", median(alone), median(beside), median(ratios)))
 }
 
 impl Importer {
@@ -150,4 +132,16 @@ impl Importer {
 
 fn name(number: usize) -> String {
     format!("SETTING_{number}")
+}
+
+/// Checks that the command printed exactly the expected rows, in any order.
+fn check_rows(mut printed: Vec<Row>, mut expected: Vec<Row>) -> Result<()> {
+    printed.sort();
+    expected.sort();
+    for index in 0..printed.len().max(expected.len()) {
+        let printed_row = printed.get(index);
+        let expected_row = expected.get(index);
+        ensure!(printed_row == expected_row, "wrong result: expected {expected_row:?}, got {printed_row:?}");
+    }
+    Ok(())
 }

@@ -3,12 +3,9 @@
 use crate::page::{SECTIONS, Section};
 use anyhow::{Context as _, Result, bail, ensure};
 
-/// Parts without a section, which run only by name. `audit` measures another program, `lockstep-faulty`. `parameters` is
-/// the half of `peers` with etcd. `baseline` needs a second program. `endurance` takes more than an hour.
-pub(crate) const ON_REQUEST: [&str; 8] =
-    ["mix", "baseline", "baseline-size", "audit", "many-accounts", "counting", "parameters", "endurance"];
-/// Selects all sections but the headline.
-const DETAILS: &str = "details";
+/// Parts without a section, which run only by name. `mix` is a load for profiling, `baseline` needs a second program, and
+/// `endurance` takes more than an hour.
+pub(crate) const ON_REQUEST: [&str; 4] = ["mix", "baseline", "baseline-size", "endurance"];
 
 #[derive(Default)]
 pub(crate) struct Options<'a> {
@@ -36,7 +33,7 @@ impl<'a> Options<'a> {
 
         ensure!(!(options.write && options.quick), "--write needs full rounds: leave out --quick");
         for name in &options.only {
-            let is_section = *name == DETAILS || SECTIONS.iter().any(|section| section.name == *name);
+            let is_section = SECTIONS.iter().any(|section| section.name == *name);
             let is_part = ON_REQUEST.contains(name) || SECTIONS.iter().any(|section| section.parts.contains(name));
             ensure!(is_section || is_part, "unknown section or part {name}\n{}", usage());
             ensure!(is_section || !options.write, "--write needs a whole section, and {name} is a part\n{}", usage());
@@ -50,7 +47,7 @@ impl<'a> Options<'a> {
 
     /// Returns true if all parts of the section are to run.
     pub(crate) fn selects(&self, section: &Section) -> bool {
-        self.only.is_empty() || self.names(section.name) || (self.names(DETAILS) && section.name != "headline")
+        self.only.is_empty() || self.names(section.name)
     }
 
     pub(crate) fn writes(&self, section: &Section) -> bool {
@@ -65,7 +62,7 @@ pub(crate) fn usage() -> String {
     };
     format!(
         "bench --report FILE [--dist] [--write] [--quick] [--only NAME,...]\n\
-         sections (and their parts): {}\n{DETAILS}: all sections but the headline\nother parts: {}",
+         sections (and their parts): {}\nother parts: {}",
         SECTIONS.iter().map(describe).collect::<Vec<_>>().join(", "),
         ON_REQUEST.join(", ")
     )

@@ -4,21 +4,11 @@ use anyhow::{Context as _, Result};
 use std::fmt::{self, Display};
 use std::process::Command;
 
-/// The suffix of the version between two releases.
-const DEVELOPMENT: &str = "-dev";
-
 /// The source of a program.
 #[derive(Debug)]
 pub(crate) struct Origin {
-    version: Version,
+    version: String,
     commit: String,
-}
-
-/// A version. The order of the fields sorts `0.3.0-dev` between `0.2.0` and `0.3.0`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Version {
-    numbers: [u32; 3],
-    is_release: bool,
 }
 
 impl Origin {
@@ -31,43 +21,19 @@ impl Origin {
 
     /// Parses the output of `--version`. The program may be from another commit than the checkout, so its own one comes first.
     pub(crate) fn parse(printed: &str, checkout_commit: Option<&str>) -> Result<Self> {
-        let version = printed.split_whitespace().nth(1).and_then(Version::parse);
+        let version = printed.split_whitespace().nth(1);
         let version = version.with_context(|| format!("failed to find a version in {printed:?}"))?;
 
         let own_commit = printed.split_once("(commit ").and_then(|(_, rest)| rest.trim_end().strip_suffix(')'));
         let commit = own_commit.into_iter().chain(checkout_commit).find(|commit| !["", "unknown"].contains(commit));
         let commit = commit.context("the commit of the measured program is unknown: set LOCKSTEP_COMMIT")?;
-        Ok(Self { version, commit: commit.to_owned() })
+        Ok(Self { version: version.to_owned(), commit: commit.to_owned() })
     }
 }
 
 impl Display for Origin {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(out, "{} (commit {})", self.version, self.commit)
-    }
-}
-
-impl Version {
-    pub(crate) fn parse(text: &str) -> Option<Self> {
-        let numbers = text.strip_suffix(DEVELOPMENT).unwrap_or(text).split('.');
-        let numbers: Vec<u32> = numbers.map(|number| number.parse().ok()).collect::<Option<_>>()?;
-        Some(Self { numbers: numbers.try_into().ok()?, is_release: !text.ends_with(DEVELOPMENT) })
-    }
-
-    /// The highest version with a heading in the changelog, such as `## 0.3.0, 2026-12-31`.
-    pub(crate) fn latest_release() -> Result<Self> {
-        let changelog = std::fs::read_to_string(::tests::checkout().join("CHANGELOG.md"))?;
-        let headings = changelog.lines().filter_map(|line| line.strip_prefix("## "));
-        let releases = headings.filter_map(|heading| Self::parse(heading.split_once(',')?.0));
-        releases.max().context("CHANGELOG.md names no release")
-    }
-}
-
-impl Display for Version {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let [major, minor, patch] = self.numbers;
-        let suffix = if self.is_release { "" } else { DEVELOPMENT };
-        write!(out, "{major}.{minor}.{patch}{suffix}")
     }
 }
 

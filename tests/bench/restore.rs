@@ -1,17 +1,16 @@
 //! The time to save a snapshot file of a cluster, and the time to restore it on an empty node until the node responds.
 
-use crate::report::{Report, median, worst};
+use crate::report::{Report, median};
+use crate::size::SCALE_HEAD;
 use anyhow::{Context, Result};
 use proto::ssm::v1::{ParameterTier, ParameterType, PutParameterRequest};
 use std::fmt::Write as _;
-use std::path::Path;
 use std::time::Instant;
 use tests::{ACCOUNT, Cluster, Options};
 
 const WRITERS: usize = 64;
 /// The seal key of all nodes. A restore needs the key of the node that saved the file.
 const SEAL: [u8; 32] = [7; 32];
-const GIB: f64 = (1_u64 << 30) as f64;
 
 /// Measures a cluster with parameters of 4 to 8 KiB, whose values compress only in part. Each round restores into a new directory.
 pub(crate) async fn from_file(report: &mut Report) -> Result<()> {
@@ -26,12 +25,12 @@ pub(crate) async fn from_file(report: &mut Report) -> Result<()> {
     let file = directory.path().join("cluster.snapshot");
     let file = file.to_str().context("a path in UTF-8")?;
     let begun = Instant::now();
-    let saved = cluster.operator(0, &["snapshot", "save", file])?;
+    cluster.operator(0, &["snapshot", "save", file])?;
     let save_seconds = begun.elapsed().as_secs_f64();
 
     // A restore is rejected while the original cluster runs.
     (0..3).try_for_each(|number| cluster.kill(number))?;
-    let gib = std::fs::metadata(Path::new(file))?.len() as f64 / GIB;
+    let file_mib = std::fs::metadata(file)?.len() >> 20;
 
     // Time the restores.
     let mut seconds = Vec::new();
@@ -44,16 +43,9 @@ pub(crate) async fn from_file(report: &mut Report) -> Result<()> {
         seconds.push(begun.elapsed().as_secs_f64());
     }
 
-    report.note(format!(
-        "a snapshot file of {:.0} MiB, {} rows, {parameters} parameters of 4 to 8 KiB: saved and read back in {save_seconds:.1} s; \
-         restored on an empty node until it answers, {} rounds: median {:.1} s, at worst {:.1} s, which is {:.0} s per GiB",
-        gib * 1024.0,
-        saved["rows"],
-        seconds.len(),
-        median(seconds.clone()),
-        worst(&seconds),
-        median(seconds.clone()) / gib,
-    ));
+    let case = format!("a snapshot file of {file_mib} MiB");
+    report.line(SCALE_HEAD, format!("| {case} | saved and read back in, s | {save_seconds:.1} | |"));
+    report.line(SCALE_HEAD, format!("| {case} | restored in, s | {:.1} | |", median(seconds)));
     Ok(())
 }
 

@@ -1,6 +1,5 @@
 //! gRPC calls that are signed once and sent many times by 64 callers, each with its own request.
 
-use crate::cost::{Cost, Servers};
 use crate::load::closed_loop;
 use anyhow::{Context as _, Result};
 use client::{Client, Credentials, Scope, Signing};
@@ -86,35 +85,30 @@ impl<'a> Nodes<'a> {
     const CALLERS: usize = 64;
 
     pub(crate) async fn open(cluster: &'a Cluster) -> Result<Self> {
-        Self::open_at(cluster, 0..cluster.zones().len()).await
-    }
-
-    /// Opens channels only to these nodes.
-    pub(crate) async fn open_at(cluster: &'a Cluster, nodes: impl IntoIterator<Item = usize>) -> Result<Self> {
         let mut all = Vec::new();
-        for node in nodes {
+        for node in 0..cluster.zones().len() {
             all.push((node, channels(&cluster.zones()[node].endpoint, Self::CHANNELS_PER_NODE).await?));
         }
         Ok(Self { cluster, channels: all })
     }
 
-    /// Returns the cost of calls by 64 callers, spread over the nodes, each with its own request.
-    pub(crate) async fn cost<Q, A>(
+    /// Sends calls by 64 callers, spread over the nodes, each with its own request.
+    pub(crate) async fn load<Q, A>(
         &self,
         path: &'static str,
         request: impl Fn(usize) -> Q,
         time: Duration,
-    ) -> Result<Cost>
+    ) -> Result<()>
     where
         Q: Message + Clone + 'static,
         A: Message + Clone + Default + 'static,
     {
-        let load = closed_loop(self.calls::<Q, A>(path, request), time, |call| async { call.send().await.map(drop) });
-        Servers::of(self.cluster).cost(load).await
+        closed_loop(self.cluster, self.calls::<Q, A>(path, request), time, |call| async { call.send().await.map(drop) })
+            .await
     }
 
     /// Returns the signed calls of 64 callers, spread over the nodes.
-    pub(crate) fn calls<Q, A>(&self, path: &'static str, request: impl Fn(usize) -> Q) -> Vec<GrpcCall<Q, A>>
+    fn calls<Q, A>(&self, path: &'static str, request: impl Fn(usize) -> Q) -> Vec<GrpcCall<Q, A>>
     where
         Q: Message + Clone + 'static,
         A: Message + Default + 'static,

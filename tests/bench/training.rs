@@ -3,10 +3,9 @@
 use crate::generator::{Load, Pace};
 use crate::h2load::Request;
 use crate::mix::LockstepMix;
-use crate::report::Report;
 use crate::signed::Nodes;
-use crate::{credentials, encrypt, sealed};
-use anyhow::{Result, anyhow, ensure};
+use crate::{credentials, encrypt};
+use anyhow::{Context as _, Result, anyhow, ensure};
 use proto::Model;
 use proto::{kms::v1 as kms, secretsmanager::v1 as secrets, ssm::v1 as ssm};
 use serde_json::{Value, json};
@@ -32,8 +31,7 @@ pub(crate) async fn run() -> Result<()> {
     }
     stop(mix.cluster)?;
 
-    // A quick run of the benchmark of credentials covers their kinds. It starts and returns its own cluster.
-    stop(credentials::one_node(&mut Report::new(true)).await?)
+    stop(credentials::one_node().await?)
 }
 
 /// A node writes its profile when it exits, so it must not be killed.
@@ -70,11 +68,25 @@ async fn secrets(cluster: &Cluster) -> Result<()> {
     let service = Service { cluster, name: "secretsmanager", target: "secretsmanager", grpc: "SecretsManagerService" };
     let mut names = Vec::new();
     for n in 0..NAMES {
-        names.push(sealed::make_secret(cluster, n).await?);
+        names.push(make_secret(cluster, n).await?);
     }
     let secret = |n: usize| json!({"SecretId": names[n]});
     service.load::<secrets::GetSecretValueRequest>("GetSecretValue", secret).await?;
     service.load::<secrets::DescribeSecretRequest>("DescribeSecret", secret).await
+}
+
+/// Creates the `n`th secret, and returns its name.
+async fn make_secret(cluster: &Cluster, n: usize) -> Result<String> {
+    let name = format!("sealed/{n}");
+    let request = secrets::CreateSecretRequest {
+        name: Some(name.clone()),
+        // A token has at least 32 characters.
+        client_request_token: Some(format!("{n:032}")),
+        secret_string: Some("v".repeat(256)),
+        ..Default::default()
+    };
+    cluster.client(0).secrets_manager().create_secret(request).await.context("CreateSecret")?;
+    Ok(name)
 }
 
 /// A service, with its names in signatures, in AWS JSON and in gRPC.
@@ -101,9 +113,9 @@ impl Service<'_> {
             calls.push(Request::json(leader, &body).signed(cluster, name, Some(&target)).into_call()?);
         }
 
-        // The gRPC calls need a `'static` path. The measured costs are discarded.
+        // The gRPC calls need a `'static` path.
         let path = format!("/lockstep.{name}.v1.{grpc}/{operation}").leak();
-        Nodes::open(cluster).await?.cost::<Q, ()>(path, |n| messages[n % NAMES].clone(), TIME).await?;
+        Nodes::open(cluster).await?.load::<Q, ()>(path, |n| messages[n % NAMES].clone(), TIME).await?;
         Load::new(calls).run(Pace::Callers(64), TIME).await.map(drop)
     }
 }

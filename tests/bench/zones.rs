@@ -1,7 +1,7 @@
 //! Writers and readers beside etcd, with the delays of availability zones. Both systems get them from the same code.
 
 use crate::etcd::{Etcd, Placement};
-use crate::report::{Report, median};
+use crate::report::{Report, median, progress};
 use crate::{relay, shapes};
 use anyhow::{Context as _, Result, ensure};
 use std::path::Path;
@@ -14,7 +14,7 @@ const SYNC_DELAY: Duration = Duration::from_millis(2);
 /// Half the round trip between two nodes. Clients have no delay.
 const ONE_WAY: Duration = Duration::from_micros(500);
 
-/// Measures the rows, and reports the delays that were achieved.
+/// Measures the rows, and prints the delays that were achieved.
 pub(crate) async fn beside_etcd(report: &mut Report) -> Result<()> {
     let directory = scratch();
     let wrapper = slow_sync(directory.path())?;
@@ -32,8 +32,8 @@ pub(crate) async fn beside_etcd(report: &mut Report) -> Result<()> {
 
     let ours = mean_sync_ms(&cluster.zones()[cluster.wait_leader()?].metrics, "lockstep_store_sync_seconds").await?;
     let theirs = mean_sync_ms(etcd.endpoint(etcd.wait_leader().await?), "etcd_disk_wal_fsync_duration_seconds").await?;
-    report.note(format!("A round trip through an idle relay took {round_trip_ms:.2} ms."));
-    report.note(format!(
+    progress(&format!("A round trip through an idle relay took {round_trip_ms:.2} ms."));
+    progress(&format!(
         "A sync of the leader's log took {ours:.2} ms on average in Lockstep, and {theirs:.2} ms in etcd."
     ));
     Ok(())

@@ -51,12 +51,9 @@ pub const INTEROP: &[Tool] = &[
 
 /// Programs of the benchmark.
 pub const BENCHMARK: &[Tool] = &[
-    Tool { name: "valgrind", package: "valgrind", probe: "--version" },
-    Tool { name: "vgdb", package: "valgrind", probe: "--help" },
     Tool { name: "h2load", package: "nghttp2-client", probe: "--version" },
     Tool { name: "etcd", package: "etcd-server", probe: "--version" },
     Tool { name: "haproxy", package: "haproxy", probe: "-v" },
-    Tool { name: "time", package: "time", probe: "--version" },
 ];
 
 /// Merges the counts of profile-guided optimization. Its version is that of LLVM in `rustc -vV`.
@@ -121,11 +118,7 @@ fn fetch_from_debian(Tool { name, package, probe }: &Tool, directory: &Path) -> 
         let program = ["usr/sbin", "sbin", "usr/bin", "bin"].map(|directory| root.join(directory).join(name));
         let program = program.iter().find(|program| program.exists());
         let program = program.with_context(|| format!("{package} holds no {name}"))?;
-        let variables = format!(
-            "LD_LIBRARY_PATH='{}' VALGRIND_LIB='{}'",
-            libraries.join(":"),
-            root.join("usr/libexec/valgrind").display()
-        );
+        let variables = format!("LD_LIBRARY_PATH='{}'", libraries.join(":"));
         debian::write_script(&script, &format!("exec env {variables} '{}' \"$@\"", program.display()))?;
     }
 

@@ -4,7 +4,7 @@ use crate::builds::Build;
 use crate::environment::{cargo, cargo_for_tests, checkout, exports, from_pypi, plain_cargo, run};
 use crate::summary::Summary;
 use crate::version::{COMMIT_VARIABLE, commit_of};
-use crate::{browser, clippy, conda, debian_tools, generate, public_api, python, script_linters};
+use crate::{clippy, conda, debian_tools, generate, public_api, python, script_linters};
 use anyhow::{Context, Result, bail};
 use std::process::Command;
 
@@ -68,21 +68,12 @@ pub fn bench(arguments: &[String]) -> Result<()> {
     let is_dist = arguments.iter().any(|word| word == "--dist");
     let measured = if is_dist { crate::dist::build()? } else { build("lockstep")? };
 
-    // Only the part `audit` needs `lockstep-faulty`, which takes as long to compile as the product.
-    if arguments.iter().flat_map(|word| word.split(',')).any(|name| name == "audit") {
-        Build::Campaign.compile(&["lockstep-faulty"])?;
-    }
-
-    // The benchmark finds this baseline in its own directory.
-    build("floor")?;
-
     let report = checkout().join("docs/benchmarks.md");
     let mut bench = Command::new(build("bench")?);
     bench.env("LOCKSTEP_TEST_PROGRAM", measured);
     bench.envs(commit_of(&checkout()).map(|commit| (COMMIT_VARIABLE, commit)));
-    bench.env("LOCKSTEP_TEST_FAULTY", Build::Campaign.path("lockstep-faulty")?);
-    bench.envs(debian_tools::fetch(debian_tools::BENCHMARK)?).envs(debian_tools::fetch(debian_tools::NETWORKS)?);
-    bench.env(python::VARIABLE, python::with_all_clients()?).envs(browser::fetch()?);
+    bench.envs(debian_tools::fetch(debian_tools::BENCHMARK)?);
+    bench.env(python::VARIABLE, python::with_all_clients()?);
     run(bench.arg("--report").arg(report).args(arguments))
 }
 

@@ -4,7 +4,7 @@ mod mix;
 mod sample;
 mod verdict;
 
-use crate::report::Report;
+use crate::report::{Report, progress};
 use crate::size;
 use anyhow::{Result, ensure};
 use mix::Mix;
@@ -17,7 +17,7 @@ const AUDIT_BYTES: u64 = 64 << 20;
 
 /// Fills a cluster, runs the load in rounds, and samples each node after each round. A quick run is too short for
 /// anything to level off: it checks only the calls and the limit of memory.
-pub(crate) async fn mixed_load(report: &mut Report) -> Result<()> {
+pub(crate) async fn mixed_load(report: &Report) -> Result<()> {
     let cluster = start()?;
     let mut mix = Mix::prepare(&cluster).await?;
     let parameters = size::fill_million(report, &cluster).await?;
@@ -29,14 +29,14 @@ pub(crate) async fn mixed_load(report: &mut Report) -> Result<()> {
         let begun = Instant::now();
         let errors = mix.run(round_seconds, parameters).await;
         let seconds = begun.elapsed().as_secs_f64();
-        report.note(format!("round {round} of {rounds}: {seconds:.0} s, {} errors", errors.len()));
+        progress(&format!("round {round} of {rounds}: {seconds:.0} s, {} errors", errors.len()));
         if let Some(error) = errors.first() {
-            report.note(format!("  the first error: {error:#}"));
+            progress(&format!("  the first error: {error:#}"));
         }
 
         for ((zone, pid), history) in cluster.zones().iter().zip(cluster.pids()).zip(&mut histories) {
             let sample = Sample::take(zone, pid)?;
-            report.note(format!("  {}: {sample}", zone.name));
+            progress(&format!("  {}: {sample}", zone.name));
             history.push(sample);
         }
     }
@@ -49,7 +49,7 @@ pub(crate) async fn mixed_load(report: &mut Report) -> Result<()> {
     }
     ensure!(failures.is_empty(), "the endurance test failed:\n{}", failures.join("\n"));
 
-    report.note(format!("the endurance test passed with {parameters} parameters"));
+    progress(&format!("the endurance test passed with {parameters} parameters"));
     Ok(())
 }
 

@@ -8,7 +8,7 @@ use crate::signed::{access_key, assume_role};
 use anyhow::{Context as _, Result};
 use client::{Client, Credentials};
 use futures::{StreamExt as _, TryStreamExt as _};
-use load_generator::mix::{JsonRequest, Resources, Size, Step, plaintext, steps};
+use load_generator::mix::{JsonRequest, Resources, Step, plaintext, steps};
 use serde_json::json;
 use tests::{Cluster, Options};
 
@@ -19,7 +19,6 @@ pub(crate) struct LockstepMix {
     pub(crate) cluster: Cluster,
     /// The certificates of all nodes, in PEM.
     certificates: Vec<u8>,
-    size: Size,
     tenants: Vec<Tenant>,
 }
 
@@ -30,18 +29,18 @@ struct Tenant {
 
 impl LockstepMix {
     pub(crate) async fn start() -> Result<Self> {
-        Self::start_with(HEADLINE, Options::default()).await
+        Self::start_with(Options::default()).await
     }
 
-    pub(crate) async fn start_with(size: Size, options: Options) -> Result<Self> {
+    pub(crate) async fn start_with(options: Options) -> Result<Self> {
         let cluster = Cluster::start_with(Options { tls: true, ..options })?;
         let mut certificates = Vec::new();
         for zone in cluster.zones() {
             certificates.extend(std::fs::read(cluster.directory().join(format!("{}.pem", zone.name)))?);
         }
 
-        let mut mix = Self { cluster, certificates, size, tenants: Vec::new() };
-        let creations = futures::stream::iter(0..size.tenants).map(|tenant| mix.create_tenant(tenant));
+        let mut mix = Self { cluster, certificates, tenants: Vec::new() };
+        let creations = futures::stream::iter(0..HEADLINE.tenants).map(|tenant| mix.create_tenant(tenant));
         let tenants = creations.buffered(CREATED_AT_ONCE).try_collect().await?;
         mix.tenants = tenants;
         Ok(mix)
@@ -49,7 +48,7 @@ impl LockstepMix {
 
     /// Returns the load. Its signatures are valid for five minutes.
     pub(crate) fn load(&self) -> Result<Load> {
-        let calls = steps(self.size, NODES).into_iter().map(|step| self.call(step)).collect::<Result<_>>()?;
+        let calls = steps(HEADLINE, NODES).into_iter().map(|step| self.call(step)).collect::<Result<_>>()?;
         Ok(Load::new(calls).over_tls(trusting(&self.certificates)?))
     }
 
@@ -83,7 +82,7 @@ impl LockstepMix {
             key_arn: key_arn.to_owned(),
             ciphertext: encrypted["CiphertextBlob"].as_str().context("a ciphertext")?.to_owned(),
         };
-        for name in 0..self.size.names {
+        for name in 0..HEADLINE.names {
             admin.call("secretsmanager", "CreateSecret", &resources.create_secret(name)).await?;
             admin.call("ssm", "PutParameter", &resources.put_parameter(name)).await?;
         }

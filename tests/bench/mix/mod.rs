@@ -6,10 +6,8 @@ mod openbao;
 pub(crate) use lockstep::LockstepMix;
 pub(crate) use openbao::OpenBaoMix;
 
-pub(crate) use load_generator::mix::Size;
-
-use load_generator::mix::NAMES;
+use load_generator::mix::{NAMES, Size};
 
 const NODES: usize = 3;
 const TENANTS: usize = 4;
-pub(crate) const HEADLINE: Size = Size { tenants: TENANTS, names: NAMES };
+const HEADLINE: Size = Size { tenants: TENANTS, names: NAMES };

@@ -22,7 +22,7 @@ struct Tenant {
 
 impl OpenBaoMix {
     pub(crate) async fn start() -> Result<Self> {
-        let mut mix = Self { cluster: OpenBao::start_cluster_with_tls()?, tenants: Vec::new() };
+        let mut mix = Self { cluster: OpenBao::start()?, tenants: Vec::new() };
         for tenant in 0..TENANTS {
             mix.tenants.push(create_tenant(&mix.cluster, tenant).await?);
         }

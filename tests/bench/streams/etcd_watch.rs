@@ -1,4 +1,4 @@
-//! A watch of etcd that resumes at another member: <https://etcd.io/docs/v3.4/learning/api/#watch-api>
+//! A watch of etcd: <https://etcd.io/docs/v3.4/learning/api/#watch-api>
 
 use super::system::Change;
 use anyhow::{Context as _, Result, ensure};
@@ -24,25 +24,14 @@ struct WatchCreateRequest {
     key: String,
     #[prost(string, tag = "2")]
     range_end: String,
-    /// 0 begins with the next change.
-    #[prost(int64, tag = "3")]
-    start_revision: i64,
 }
 
 #[derive(Clone, PartialEq, prost::Message)]
 struct WatchResponse {
-    #[prost(message, optional, tag = "1")]
-    header: Option<ResponseHeader>,
     #[prost(bool, tag = "4")]
     canceled: bool,
     #[prost(message, repeated, tag = "11")]
     events: Vec<Event>,
-}
-
-#[derive(Clone, PartialEq, prost::Message)]
-struct ResponseHeader {
-    #[prost(int64, tag = "3")]
-    revision: i64,
 }
 
 #[derive(Clone, PartialEq, prost::Message)]
@@ -62,38 +51,28 @@ struct KeyValue {
 /// The changes below a path, on a gRPC stream of their own.
 pub(super) struct EtcdWatch {
     stream: Streaming<WatchResponse>,
-    fallback: Option<Channel>,
-    request: WatchCreateRequest,
     ready: VecDeque<Event>,
 }
 
 impl EtcdWatch {
     /// Returns when etcd has confirmed the watch.
-    pub(super) async fn open(channel: Channel, fallback: Option<Channel>, path: &str) -> Result<Self> {
+    pub(super) async fn open(channel: Channel, path: &str) -> Result<Self> {
         // "0" follows "/" in ASCII.
-        let mut request =
-            WatchCreateRequest { key: format!("{path}/"), range_end: format!("{path}0"), start_revision: 0 };
-        let mut stream = create(channel, request.clone()).await?;
-        let created = receive(&mut stream).await?;
-        request.start_revision = created.header.context("a response of etcd lacks its header")?.revision + 1;
-        Ok(Self { stream, fallback, request, ready: VecDeque::new() })
+        let request = WatchCreateRequest { key: format!("{path}/"), range_end: format!("{path}0") };
+        let mut stream = create(channel, request).await?;
+        receive(&mut stream).await?;
+        Ok(Self { stream, ready: VecDeque::new() })
     }
 
     pub(super) async fn next(&mut self) -> Result<Change> {
         loop {
             if let Some(event) = self.ready.pop_front() {
                 let changed = event.kv.context("an event of etcd lacks its key")?;
-                self.request.start_revision = changed.mod_revision + 1;
                 return Ok(Change { name: changed.key, position: changed.mod_revision });
             }
 
-            match receive(&mut self.stream).await {
-                Ok(response) => self.ready.extend(response.events),
-                Err(error) => {
-                    let fallback = self.fallback.take().ok_or(error)?;
-                    self.stream = create(fallback, self.request.clone()).await?;
-                }
-            }
+            let response = receive(&mut self.stream).await?;
+            self.ready.extend(response.events);
         }
     }
 }

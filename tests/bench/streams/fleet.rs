@@ -5,9 +5,7 @@ use crate::report::Report;
 use anyhow::{Context as _, Result, bail, ensure};
 use futures::{StreamExt as _, stream};
 use std::collections::BTreeSet;
-use std::sync::Arc;
 use std::time::{Duration, Instant};
-use tokio::sync::Semaphore;
 use tokio::sync::mpsc::{self, UnboundedReceiver, UnboundedSender};
 use tokio::task::JoinSet;
 use tokio::time::timeout;
@@ -48,12 +46,6 @@ pub(super) struct Latency {
 impl Fleet {
     /// Opens a stream for each entry of `applications`, in equal shares on the links.
     pub(super) async fn open(links: &[Link], applications: Vec<usize>) -> Result<Self> {
-        Self::open_paced(links, applications, None).await
-    }
-
-    /// With `at_once`, the streams take turns to wait for a change, so only that many resume at a time. All must follow one application.
-    pub(super) async fn open_paced(links: &[Link], applications: Vec<usize>, at_once: Option<usize>) -> Result<Self> {
-        let turns = Arc::new(Semaphore::new(at_once.unwrap_or(applications.len())));
         let (sender, deliveries) = mpsc::unbounded_channel();
         let mut tasks = JoinSet::new();
         let mut opening = stream::iter(applications.clone().into_iter().enumerate())
@@ -61,7 +53,7 @@ impl Fleet {
             .buffer_unordered(CONCURRENCY);
         while let Some((stream, watcher)) = opening.next().await {
             let watcher = watcher.with_context(|| format!("failed to open stream {stream}"))?;
-            tasks.spawn(forward(stream, watcher, sender.clone(), turns.clone()));
+            tasks.spawn(forward(stream, watcher, sender.clone()));
         }
         Ok(Self { applications, deliveries, last_position: 0, tasks, outages: None })
     }
@@ -120,9 +112,8 @@ fn is_outage(error: &anyhow::Error) -> bool {
     error.downcast_ref::<Status>().is_some_and(|status| status.code() == Code::Unavailable)
 }
 
-async fn forward(stream: usize, mut watcher: Watcher, deliveries: UnboundedSender<Delivery>, turns: Arc<Semaphore>) {
+async fn forward(stream: usize, mut watcher: Watcher, deliveries: UnboundedSender<Delivery>) {
     loop {
-        let _turn = turns.acquire().await;
         let change = watcher.next().await;
         let has_failed = change.as_ref().is_err_and(|error| !is_outage(error));
         if deliveries.send(Delivery { stream, change, arrived_at: Instant::now() }).is_err() || has_failed {

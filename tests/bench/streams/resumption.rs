@@ -23,9 +23,8 @@ const CALL_TIMEOUT: Duration = Duration::from_secs(4);
 /// The open files that a process needs beside the connections of the streams.
 const SPARE_FILES: usize = 2_000;
 
-const HEAD: &str = "| streams with a connection each | idle, % of a core | KiB a stream and connection | all resumed after, s | \
-                    errors of streams | calls on open connections | failed | slowest, ms | on new connections | failed | slowest, ms |\n\
-                    | --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |";
+const HEAD: &str = "| streams with a connection each | idle, % of a core | KiB a stream | all resumed after, s | errors of streams | \
+                    other calls | failed | slowest, ms |\n| --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: |";
 
 /// How another caller connects.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -43,17 +42,15 @@ struct Attempt {
 }
 
 /// The clients know the nodes, and use no TLS.
-pub(crate) async fn after_kill(report: &mut Report, watched: Watched) -> Result<()> {
-    let system = System::start(watched, 1, with_rates()).await?;
-    measure(report, system, watched.label(), None).await
+pub(crate) async fn after_kill(report: &mut Report) -> Result<()> {
+    let system = System::start(Watched::Parameters, 1, with_rates()).await?;
+    measure(report, system, "direct").await
 }
 
-/// The clients know only HAProxy, which passes their TLS through. `at_once` limits how many resume at a time: they share one
-/// process, in which their handshakes also wait for each other.
-pub(crate) async fn after_kill_behind_haproxy(report: &mut Report, at_once: Option<usize>) -> Result<()> {
+/// The clients know only HAProxy, which passes their TLS through.
+pub(crate) async fn after_kill_behind_haproxy(report: &mut Report) -> Result<()> {
     let system = System::start_behind_balancer(fleet::size(report), with_rates()).await?;
-    let pace = at_once.map(|count| format!(", {count} at a time")).unwrap_or_default();
-    measure(report, system, &format!("parameters, with TLS through HAProxy{pace}"), at_once).await
+    measure(report, system, "with TLS through HAProxy").await
 }
 
 fn with_rates() -> Options {
@@ -61,7 +58,7 @@ fn with_rates() -> Options {
 }
 
 /// Measures the time from the kill until every stream has a change that was written after it.
-async fn measure(report: &mut Report, mut system: System, label: &str, at_once: Option<usize>) -> Result<()> {
+async fn measure(report: &mut Report, mut system: System, label: &str) -> Result<()> {
     let size = fleet::size(report);
     let files = (size + SPARE_FILES) as u64;
     let files_max = getrlimit(Resource::Nofile).maximum.unwrap_or(u64::MAX);
@@ -75,7 +72,7 @@ async fn measure(report: &mut Report, mut system: System, label: &str, at_once: 
     }
     system.set_weight_of_other_nodes(0)?;
     let opening_since = Instant::now();
-    let mut fleet = Fleet::open_paced(&links, vec![0; size], at_once).await?;
+    let mut fleet = Fleet::open(&links, vec![0; size]).await?;
     progress(&format!("opening the streams took {:.1?}", opening_since.elapsed()));
     system.set_weight_of_other_nodes(1)?;
     fleet.deliver(&system, 0).await?;
@@ -91,8 +88,10 @@ async fn measure(report: &mut Report, mut system: System, label: &str, at_once: 
 
     // The other callers end when this is dropped, also after an error.
     let running = Arc::new(());
-    let on_open = start_callers(&system, Connects::Once, &running)?;
-    let on_new = start_callers(&system, Connects::ForEachCall, &running)?;
+    let mut callers = JoinSet::new();
+    for connects in [Connects::Once, Connects::ForEachCall] {
+        start_callers(&mut callers, &system, connects, &running)?;
+    }
     sleep(SETTLE).await;
 
     fleet.outages = Some(0);
@@ -101,7 +100,7 @@ async fn measure(report: &mut Report, mut system: System, label: &str, at_once: 
     let resumed = fleet.deliver(&system, 0).await;
     let seconds = killed_at.elapsed().as_secs_f64();
     if let Some(note) = system.balancer_note()? {
-        report.note(note);
+        progress(&note);
     }
     resumed?;
     progress(&format!("the streams have resumed after {seconds:.1} s"));
@@ -111,7 +110,7 @@ async fn measure(report: &mut Report, mut system: System, label: &str, at_once: 
     fleet.deliver(&system, 0).await?;
 
     drop(running);
-    let calls = format!("{} | {}", summarize(on_open).await, summarize(on_new).await);
+    let calls = summarize(callers).await;
     let errors = fleet.outages.unwrap_or_default();
     fleet.close().await?;
 
@@ -121,8 +120,12 @@ async fn measure(report: &mut Report, mut system: System, label: &str, at_once: 
 }
 
 /// Starts callers of two accounts at each surviving node.
-fn start_callers(system: &System, connects: Connects, running: &Arc<()>) -> Result<JoinSet<Vec<Attempt>>> {
-    let mut callers = JoinSet::new();
+fn start_callers(
+    callers: &mut JoinSet<Vec<Attempt>>,
+    system: &System,
+    connects: Connects,
+    running: &Arc<()>,
+) -> Result<()> {
     for node in system.other_nodes() {
         for call in [system.read_at(node)?, system.call_of_other_account(node)?] {
             // In the runtime of the streams, a call would wait for their clients, and not for the node.
@@ -131,7 +134,7 @@ fn start_callers(system: &System, connects: Connects, running: &Arc<()>) -> Resu
             callers.spawn_blocking(move || runtime.block_on(calls));
         }
     }
-    Ok(callers)
+    Ok(())
 }
 
 /// Repeats a call without retries.

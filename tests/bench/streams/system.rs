@@ -17,7 +17,7 @@ use proto::ssm::v1::PutParameterRequest;
 use proto::sts::v1::GetCallerIdentityRequest;
 use serde_json::json;
 use std::sync::LazyLock;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use tests::{Cluster, Options};
 use tokio::runtime::Runtime;
 use tokio_rustls::TlsConnector;
@@ -153,7 +153,7 @@ impl System {
         [self.leader, (self.leader + 2) % 3]
     }
 
-    /// Returns a client of the follower. Its streams resume at the node `fallback`, unless a balancer chooses.
+    /// Returns a client of the follower. Streams of Lockstep resume at the node `fallback`, unless a balancer chooses.
     pub(super) async fn connect(&self, fallback: Option<usize>) -> Result<Link> {
         match &self.nodes {
             Nodes::Lockstep { cluster, .. } => {
@@ -168,10 +168,8 @@ impl System {
                 Ok(if self.watched == Watched::Secrets { Link::Secrets(client) } else { Link::Parameters(client) })
             }
             Nodes::Etcd(etcd) => {
-                let endpoint = |node| Endpoint::from_shared(etcd.endpoint(node).to_owned());
-                let channel = endpoint(self.follower())?.connect().await?;
-                let fallback = fallback.map(endpoint).transpose()?.map(|endpoint| endpoint.connect_lazy());
-                Ok(Link::Etcd { channel, fallback })
+                let channel = Endpoint::from_shared(etcd.endpoint(self.follower()).to_owned())?.connect().await?;
+                Ok(Link::Etcd(channel))
             }
         }
     }
@@ -232,11 +230,7 @@ impl System {
 
     /// Measures the processor time of all nodes, in percent of a core.
     pub(super) async fn idle_percent(&self) -> Result<f64> {
-        let servers = Servers::baseline(self.pids());
-        let before = servers.processor_seconds()?;
-        let begun = Instant::now();
-        tokio::time::sleep(HEARTBEAT_INTERVAL).await;
-        Ok(100.0 * (servers.processor_seconds()? - before) / begun.elapsed().as_secs_f64())
+        Servers::new(self.pids()).percent_of_core(HEARTBEAT_INTERVAL).await
     }
 
     /// The follower's resident memory without mapped files, in KiB.
@@ -297,7 +291,7 @@ async fn create_secret(writer: &Client, application: usize) -> Result<()> {
 pub(super) enum Link {
     Parameters(Client),
     Secrets(Client),
-    Etcd { channel: Channel, fallback: Option<Channel> },
+    Etcd(Channel),
 }
 
 impl Link {
@@ -322,9 +316,7 @@ impl Link {
                 watch.begin().await?;
                 Ok(Watcher::Secrets(watch))
             }
-            Self::Etcd { channel, fallback } => {
-                Ok(Watcher::Etcd(EtcdWatch::open(channel.clone(), fallback.clone(), &path(application)).await?))
-            }
+            Self::Etcd(channel) => Ok(Watcher::Etcd(EtcdWatch::open(channel.clone(), &path(application)).await?)),
         }
     }
 }
