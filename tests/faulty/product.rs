@@ -10,13 +10,8 @@ use tests::{checkout, program};
 
 /// Strings that only the faulty build contains: variables, names of bugs, and the log line before a crash.
 fn fault_markers() -> Vec<&'static str> {
-    let variables = [
-        faulty::CRASH_VARIABLE,
-        faulty::SLOW_VARIABLE,
-        faulty::SKIP_VARIABLE,
-        faulty::BUG_VARIABLE,
-        faulty::NEXT_VERSION_VARIABLE,
-    ];
+    let variables =
+        [faulty::CRASH_VARIABLE, faulty::SLOW_VARIABLE, faulty::BUG_VARIABLE, faulty::NEXT_VERSION_VARIABLE];
     let variables = variables.into_iter().chain([faulty::CRASH_MESSAGE]);
     // Search for the bugs' command-line names. The names of the enum's variants can be in any build, through `Debug`.
     variables.chain(Bug::ALL.iter().map(|bug| bug.name())).collect()

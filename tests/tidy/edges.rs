@@ -42,14 +42,14 @@ fn restricted_dependencies_are_used_by_their_crates_only() {
         ("openraft", &["raft"] as &[&str]),
         ("rocksdb", &["store"]),
         ("aes-gcm", &["crypto"]),
-        ("rcgen", &["crypto", "tests", "floor"]),
-        ("store", &["raft", "node", "recovery", "simulation", "fuzz", "floor"]),
+        ("rcgen", &["crypto", "tests"]),
+        ("store", &["raft", "node", "recovery", "simulation", "fuzz"]),
         ("recovery", &["node", "fuzz"]),
-        ("raft", &["node", "recovery", "simulation", "floor"]),
+        ("raft", &["node", "recovery", "simulation"]),
         ("gateway", &["node", "fuzz"]),
         ("node", &["lockstep", "simulation"]),
         // `lockstep login` receives the browser's redirect.
-        ("axum", &["cli", "gateway", "node", "raft", "tests", "floor"]),
+        ("axum", &["cli", "gateway", "node", "raft", "tests"]),
         ("oauth2", &["node"]),
         // `lockstep dev` serves its control interface.
         ("hyper", &["gateway", "lockstep", "raft", "client", "load-generator", "outbound", "tests"]),

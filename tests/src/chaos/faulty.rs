@@ -7,8 +7,6 @@ use std::path::{Path, PathBuf};
 pub const CRASH_VARIABLE: &str = "LOCKSTEP_CRASH_AT";
 /// Variable with points at which the process pauses, each with milliseconds.
 pub const SLOW_VARIABLE: &str = "LOCKSTEP_SLOW_AT";
-/// Variable with the steps that the process leaves out.
-pub const SKIP_VARIABLE: &str = "LOCKSTEP_SKIP";
 /// Variable with the bugs to plant.
 pub const BUG_VARIABLE: &str = "LOCKSTEP_PLANTED_BUG";
 /// Variable that makes the program stand for the next version.

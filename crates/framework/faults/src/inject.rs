@@ -13,8 +13,6 @@ pub const BUG_VARIABLE: &str = "LOCKSTEP_PLANTED_BUG";
 pub const CRASH_VARIABLE: &str = "LOCKSTEP_CRASH_AT";
 /// Points at which a process sleeps, with milliseconds, separated by commas: `raft.apply.begun=200`. Delays widen race windows.
 pub const SLOW_VARIABLE: &str = "LOCKSTEP_SLOW_AT";
-/// Steps that a process leaves out, separated by commas: see [`crate::skipped`].
-pub const SKIP_VARIABLE: &str = "LOCKSTEP_SKIP";
 /// Makes a process stand for the next version, if it is set.
 pub const NEXT_VERSION_VARIABLE: &str = "LOCKSTEP_NEXT_VERSION";
 
@@ -60,12 +58,6 @@ pub fn arm_from_environment() {
         }
     }
 
-    if let Ok(steps) = std::env::var(SKIP_VARIABLE) {
-        for name in steps.split(',') {
-            fail::cfg(name, "return").expect("a step can be left out");
-        }
-    }
-
     if let Ok(text) = std::env::var(CRASH_VARIABLE) {
         let (name, before) = text.split_once(':').unwrap_or((&text, "0"));
         crash_at(name, before.parse().expect("how many times the point is passed"));
@@ -89,10 +81,6 @@ fn crash_at(name: &str, passes_before_crash: u64) {
 /// Runs the delay or the crash that is configured for a point, if any.
 pub(crate) fn pass(name: &'static str) {
     let _: Option<()> = fail::eval(name, |_| ());
-}
-
-pub(crate) fn is_skipped(step: &str) -> bool {
-    fail::eval(step, |_| ()).is_some()
 }
 
 /// Seeds this thread's random numbers. `None` removes the seed.

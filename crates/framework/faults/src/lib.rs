@@ -1,4 +1,4 @@
-//! Fault injection for tests: crash points, planted bugs, steps that are left out, and seeded random numbers.
+//! Fault injection for tests: crash points, planted bugs, and seeded random numbers.
 //!
 //! The product is built without the feature `inject`. Then every function here is empty and compiled away. With the feature,
 //! `lockstep-faulty` and the simulation choose the faults at run time: see [`CRASH_VARIABLE`] and [`BUG_VARIABLE`]. Tests share one build
@@ -11,8 +11,8 @@ mod inject;
 pub use bug::Bug;
 #[cfg(feature = "inject")]
 pub use inject::{
-    BUG_VARIABLE, CRASH_MESSAGE, CRASH_VARIABLE, NEXT_VERSION_VARIABLE, SKIP_VARIABLE, SLOW_VARIABLE,
-    arm_from_environment, dice, plant, seed_thread_rng,
+    BUG_VARIABLE, CRASH_MESSAGE, CRASH_VARIABLE, NEXT_VERSION_VARIABLE, SLOW_VARIABLE, arm_from_environment, dice,
+    plant, seed_thread_rng,
 };
 
 /// True if this build can inject faults.
@@ -36,18 +36,6 @@ pub fn planted(bug: Bug) -> bool {
     #[cfg(not(feature = "inject"))]
     {
         let _ = bug;
-        false
-    }
-}
-
-/// True if this process leaves out a step, so that a benchmark can measure what the step costs. The constant `false` in the product.
-#[inline(always)]
-pub fn skipped(step: &'static str) -> bool {
-    #[cfg(feature = "inject")]
-    return inject::is_skipped(step);
-    #[cfg(not(feature = "inject"))]
-    {
-        let _ = step;
         false
     }
 }
@@ -83,7 +71,6 @@ mod tests {
     fn nothing_can_be_broken_in_the_product() {
         const { assert!(!COMPILED_IN) };
         assert!(Bug::ALL.iter().all(|bug| !planted(*bug)));
-        assert!(!skipped("faults.tests"));
         let mut bytes = [7; 4];
         assert!(!seeded(&mut bytes));
         assert_eq!(bytes, [7; 4]);

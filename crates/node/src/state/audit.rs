@@ -208,10 +208,6 @@ impl AuditRecorder {
 
     /// Writes a record to its trail, and to the log if configured. The caller lends two empty buffers.
     fn keep(&self, record: &Record<'_>, [line, log_line]: &mut [Vec<u8>; 2]) -> Result<(), NotRecorded> {
-        if faults::skipped("audit.record") {
-            return Ok(());
-        }
-
         record.write(line);
         faults::point("node.audit.writing");
         if self.config.get().log.audit {
@@ -219,9 +215,6 @@ impl AuditRecorder {
             log_writer::stderr().write_record(log_line);
         }
 
-        if faults::skipped("audit.trail") {
-            return Ok(());
-        }
         line.push(b'\n');
         // Other accounts whose resources the call used get records of their own.
         for copy in record.for_owners() {

@@ -69,7 +69,6 @@ pub fn is_full(view: &dyn View, account: &AccountId) -> bool {
 }
 
 /// True if `writes` change a row of an account with a limit. Otherwise [`update`] cannot reject them.
-#[inline(never)] // the benchmark finds it by its name
 pub(crate) fn is_limited(view: &dyn View, writes: &Writes) -> bool {
     let mut unlimited = None;
     for write in writes.as_slice() {
@@ -89,7 +88,6 @@ pub(crate) fn is_limited(view: &dyn View, writes: &Writes) -> bool {
 }
 
 /// Adds the new counters to the `writes` of a command, or rejects it. An incomplete count is too low, so it rejects nothing wrongly.
-#[inline(never)] // the benchmark finds it by its name
 pub(crate) fn update(view: &dyn View, writes: &mut Writes, purpose: Purpose) -> Result<(), Refusal> {
     let Some(cursor) = view.get(CURSOR_ROW) else { return Ok(()) };
 
