@@ -38,7 +38,7 @@ pub struct RevocationList<'a> {
     pub this_update: u64,
     /// When the next one is there.
     pub next_update: u64,
-    /// If the list has only one partition, the URLs by which its certificates name it. Empty for a complete list.
+    /// If the list covers only some of the issuer's certificates, the URLs by which they name it. Otherwise empty.
     pub partition_urls: &'a [String],
     /// The revoked certificates.
     pub revoked: &'a [Revoked],

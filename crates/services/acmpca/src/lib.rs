@@ -17,6 +17,7 @@ mod idempotency_token;
 mod inner_calls;
 mod limits;
 mod list_address;
+mod list_scope;
 pub mod merge;
 mod operations;
 mod policy_reset;

@@ -5,7 +5,7 @@
 
 use crate::authority::{RevocationStatus, partition_of};
 use crate::limits::COMPLETE_LIST_ENTRIES_MAX;
-use crate::{AcmPca, Authority, ListAddress, PcaError, revocation_settings, tables};
+use crate::{AcmPca, Authority, ListAddress, PcaError, list_scope, tables};
 use pki::ocsp::{self, Refusal, Status, StatusRequest};
 use pki::{Certificate, Malformed, RevocationList, Revoked};
 use proto::acmpca::v1::{CertificateAuthorityStatus, CrlType};
@@ -68,7 +68,7 @@ impl AcmPca {
             number: now.as_millis(),
             this_update: seconds,
             next_update: seconds + u64::from(crl_settings.expiration_in_days().unsigned_abs()) * DAY_SECONDS,
-            partition_urls: &partition_urls(&authority, region, address),
+            partition_urls: &list_scope::urls(&authority, region, address),
             revoked: &entries,
         };
         let unsigned = list.unsigned(authority.algorithm())?;
@@ -113,22 +113,6 @@ impl AcmPca {
             .and_then(|signed| Ok(ocsp::successful(signed)?));
         signed.map_err(|_| Refusal::Internal)
     }
-}
-
-/// The URLs that a partition states as its own. A client accepts it only if one of them is in its certificate (RFC 5280, 6.3.3).
-///
-/// The configured URL is that of new certificates, whichever name or proxy the client has used. The requested one serves certificates
-/// from earlier settings. It ends with the authority's id and the partition, so it cannot claim the certificates of another list.
-fn partition_urls(authority: &Authority, region: &Region, address: &ListAddress) -> Vec<String> {
-    if address.partition.is_none() {
-        return Vec::new();
-    }
-
-    let configuration = authority.revocation_configuration();
-    let configured = revocation_settings::list_url(&configuration, region, authority.id(), address.partition);
-    let mut urls: Vec<String> = configured.into_iter().chain([address.url.clone()]).collect();
-    urls.dedup();
-    urls
 }
 
 /// True if an authority still publishes revocations. A disabled one does.

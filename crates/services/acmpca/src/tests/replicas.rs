@@ -1,7 +1,7 @@
 //! Authorities with replicas in other Regions.
 
 use super::kit::{ACCOUNT, Outcome, TestPca, csr, parsed};
-use crate::{tables, trust_anchors};
+use crate::{ListAddress, tables, trust_anchors};
 use serde_json::{Value, json};
 use state_machine::DAY_MILLIS;
 use std::sync::Arc;
@@ -182,4 +182,44 @@ fn a_certificate_is_a_credential_only_in_the_region_that_can_revoke_it() {
         |test: &TestPca| trust_anchors::check_path(&test.tables(), &test.call(ACCOUNT).region, test.now(), &path);
     assert!(check(&setup.eu).is_ok());
     assert!(check(&setup.us).is_err_and(|reason| reason.to_string().ends_with("was issued in another Region")));
+}
+
+#[test]
+fn a_partitioned_list_never_states_a_url_of_the_other_region() {
+    let setup = TwoRegions::replicated();
+    let id = setup.primary.rsplit('/').next().expect("an id");
+    let sides = [(&setup.us, &setup.primary, US), (&setup.eu, &setup.replica, EU)];
+    for (test, arn, region) in sides {
+        let lists = json!({
+            "Enabled": true,
+            "ExpirationInDays": 7,
+            "S3BucketName": "lists",
+            "CrlType": "PARTITIONED",
+            "CustomCname": format!("{region}.example.com"),
+        });
+        let settings = json!({"RevocationConfiguration": {"CrlConfiguration": lists}});
+        test.run_on(arn, "UpdateCertificateAuthority", settings).expect("configured");
+    }
+
+    for (test, _, region) in sides {
+        for file in [format!("{id}.crl"), format!("{id}/0a.crl")] {
+            for named in [US, EU] {
+                for host in [format!("{named}.example.com"), format!("earlier.s3.{named}.amazonaws.com")] {
+                    let requested = format!("http://{host}/earlier/{file}");
+                    let address = ListAddress::parse(&requested).expect("the URL of a list");
+                    let list = test.service().revocation_list(
+                        &test.tables(),
+                        &region.parse().expect("a Region"),
+                        test.now(),
+                        &address,
+                    );
+                    let list = list.expect("answered").expect("a list");
+
+                    let states = |url: &str| list.windows(url.len()).any(|bytes| bytes == url.as_bytes());
+                    assert_eq!(states(&requested), named == region, "{requested} in {region}");
+                    assert!(states(&format!("http://{region}.example.com/crl/{file}")), "{requested} in {region}");
+                }
+            }
+        }
+    }
 }
