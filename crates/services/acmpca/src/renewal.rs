@@ -18,6 +18,10 @@ pub(crate) fn check(
     renewed: &Certificate,
     now: Timestamp,
 ) -> Result<(), PcaError> {
+    if !revocation_settings::has_list(record) && !revocation_settings::has_responder(record) {
+        return Ok(());
+    }
+
     // No certificate outlives the one that it was issued under.
     let present = record.own_certificate().filter(|present| present.not_after() >= now.as_secs());
     let Some(present) = present else { return Ok(()) };

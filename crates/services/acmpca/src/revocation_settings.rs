@@ -91,6 +91,12 @@ pub(crate) fn has_list(record: &AuthorityRecord) -> bool {
     configuration.crl_configuration.is_some_and(|crl| crl.enabled())
 }
 
+/// Whether the authority serves OCSP.
+pub(crate) fn has_responder(record: &AuthorityRecord) -> bool {
+    let configuration = RevocationConfiguration::decode(record.revocation.as_slice()).unwrap_or_default();
+    configuration.ocsp_configuration.is_some_and(|ocsp| ocsp.enabled())
+}
+
 /// The URL of a revocation list, in AWS's naming scheme.
 pub(crate) fn list_url(
     configuration: &RevocationConfiguration,

@@ -78,11 +78,27 @@ fn apply_renaming(test: &TestPca, root: &str) -> Result<(), PcaError> {
 #[test]
 fn from_the_feature_level_on_apply_rejects_another_subject_after_an_issue() {
     let test = TestPca::new();
-    let root = test.root();
+    let root = root_with_ocsp(&test);
     test.issue(&root, &csr("a"), "EndEntityCertificate", json!({})).expect("issued");
     assert_eq!(apply_renaming(&test, &root), Ok(()), "as on a node of 0.3.0");
 
     test.finish_upgrade();
     assert_eq!(apply_renaming(&test, &root), Err(PcaError::Changed));
-    assert_eq!(apply_renaming(&test, &test.root()), Ok(()), "this root has issued only its own certificates");
+    assert_eq!(apply_renaming(&test, &root_with_ocsp(&test)), Ok(()), "this root has issued only its own certificates");
+}
+
+#[test]
+fn an_authority_without_lists_and_ocsp_can_change_its_subject() {
+    let test = TestPca::new();
+    test.finish_upgrade();
+    let root = test.root();
+    test.issue(&root, &csr("a"), "EndEntityCertificate", json!({})).expect("issued");
+    assert_eq!(apply_renaming(&test, &root), Ok(()));
+}
+
+fn root_with_ocsp(test: &TestPca) -> String {
+    let root = test.root();
+    let settings = json!({"RevocationConfiguration": {"OcspConfiguration": {"Enabled": true}}});
+    test.run_on(&root, "UpdateCertificateAuthority", settings).expect("configured");
+    root
 }
