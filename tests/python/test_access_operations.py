@@ -195,6 +195,27 @@ def test_own_access_agrees_with_real_calls(unique):
     assert "security token" in rejection(caller, "GetOwnAccess", ListGrants=True)
 
 
+def test_own_access_ends_at_the_permissions_boundary(unique):
+    arns = {path: ROOT.secrets.CreateSecret(Name=f"/{unique}/{path}/db", SecretString="v")["ARN"] for path in ("both", "granted", "bounded")}
+    prefixes = {path: arn.rpartition("/")[0] for path, arn in arns.items()}
+
+    def allowing(action, *paths):
+        statement = {"Effect": "Allow", "Action": action, "Resource": [f"{prefixes[path]}/*" for path in paths]}
+        return json.dumps({"Version": "2012-10-17", "Statement": [statement]})
+
+    caller = user(unique)
+    IAM.PutUserPolicy(UserName=unique, PolicyName="read", PolicyDocument=allowing(GET, "both", "granted"))
+    IAM.PutUserPolicy(UserName=unique, PolicyName="write", PolicyDocument=allowing(PUT, "granted"))
+    boundary = IAM.CreatePolicy(PolicyName=unique, PolicyDocument=allowing([GET, PUT], "both", "bounded"))["Policy"]["Arn"]
+    IAM.PutUserPermissionsBoundary(UserName=unique, PermissionsBoundary=boundary)
+
+    for path, arn in arns.items():
+        is_readable = is_allowed(caller.secrets.GetSecretValue, SecretId=arn)
+        assert is_readable == (path == "both")
+        assert denied(caller, f"{prefixes[path]}/*", GET) == ({} if is_readable else {GET: False})
+    assert denied(caller, "*", GET, PUT) == {PUT: False}, "the policy and the boundary allow writes on different paths"
+
+
 def test_own_access_hides_a_resource_that_the_caller_may_not_describe(unique):
     by_tag = policy([GET, "ssm:PutParameter"], StringEquals={"aws:ResourceTag/team": "shop"})
     caller = user(unique, by_tag, policy([PUT, "kms:Decrypt"]))

@@ -3,6 +3,7 @@
 use super::actor::{ANY, Actor};
 use super::{Check, Identity};
 use crate::ResourceArn;
+use crate::policy::Policy;
 
 /// The uses of a key that a KMS grant can allow without any policy.
 const GRANTED_PREFIXES: [&str; 13] = [
@@ -49,8 +50,8 @@ impl Identity {
         (!may_be_allowed).then_some(Impossible::NotAllowed)
     }
 
-    /// Judges `action` on all resources whose ARNs begin with `prefix`, by the identity's own policies. `any` is the ARN that stands
-    /// for all resources of the service.
+    /// Judges `action` on all resources whose ARNs begin with `prefix`, by the identity's own policies and its boundary. `any` is the
+    /// ARN that stands for all resources of the service.
     pub fn impossible_below(&self, action: &'static str, prefix: &str, any: &ResourceArn) -> Option<Impossible> {
         let mut check = Check::new(action, any, &[]);
         check.has_any_tags = true;
@@ -64,10 +65,22 @@ impl Identity {
             return Some(Impossible::Denied);
         }
 
-        let mut allowed = self.rights.policies.iter().flat_map(|policy| policy.allowed_prefixes(action));
-        let overlaps = allowed.any(|allowed| allowed.starts_with(prefix) || prefix.starts_with(allowed));
-        (!overlaps).then_some(Impossible::NotAllowed)
+        let in_boundary = match &self.rights.boundary {
+            Some(boundary) => allowed_below(boundary, action, prefix),
+            None => vec![prefix],
+        };
+        let is_allowed_below =
+            |prefix: &str| self.rights.policies.iter().any(|policy| !allowed_below(policy, action, prefix).is_empty());
+        (!in_boundary.into_iter().any(is_allowed_below)).then_some(Impossible::NotAllowed)
     }
+}
+
+/// Narrows `prefix` to the prefixes of the resources on which a policy can allow `action`.
+fn allowed_below<'a>(policy: &'a Policy, action: &str, prefix: &'a str) -> Vec<&'a str> {
+    let narrower = |allowed: &'a str| {
+        if allowed.starts_with(prefix) { Some(allowed) } else { prefix.starts_with(allowed).then_some(prefix) }
+    };
+    policy.allowed_prefixes(action).into_iter().filter_map(narrower).collect()
 }
 
 fn is_always_denied(check: &Check, actor: &Actor) -> bool {
