@@ -55,7 +55,7 @@ pub fn parse_up_to(text: &str, layout: Layout, dialect: Option<Dialect>, setting
     }
 
     let is_json = first_content(text).is_some_and(|first| first.trim_start().starts_with(['{', '[']));
-    let root = if is_json { json::parse(text)? } else { yaml::parse(text)? };
+    let root = if is_json { json::parse(text)? } else { parse_yaml(text)? };
     encrypted::check_document(&root)?;
     if let Some(settings) = kubernetes::settings(&root, settings_max)?.or(exports::infisical(&root)?) {
         return checked(settings, settings_max);
@@ -77,6 +77,21 @@ pub fn readers(text: &str, layout: Layout, settings_max: usize) -> Vec<Dialect> 
 /// Names the lines of a `.env` file that some dialect reads differently than [`parse`] does without one.
 pub fn warnings(text: &str) -> Vec<String> {
     if is_env(text) { env::warnings(&with_line_ends(text), SETTINGS_MAX) } else { Vec::new() }
+}
+
+/// A file of another format gets here if its first line hides the format. The error then names that line.
+fn parse_yaml(text: &str) -> Result<tree::Node> {
+    let parsed = yaml::parse(text);
+    if parsed.as_ref().is_ok_and(|root| matches!(root.content, tree::Content::Map(_))) {
+        return parsed;
+    }
+
+    let Some((index, first)) = text.lines().enumerate().find(|(_, line)| !env::is_blank(line)) else { return parsed };
+    let line = index + 1;
+    let first = first.trim_start();
+    ensure!(!first.starts_with("```"), "line {line}: this is the fence of a Markdown code block. Remove both fences");
+    ensure!(!first.starts_with("//") && !first.starts_with("/*"), "line {line}: JSON has no comments. Remove them");
+    parsed
 }
 
 /// In a file without any LF, CR ends the lines, also those of a quoted value.
