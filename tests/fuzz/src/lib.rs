@@ -6,12 +6,14 @@
 mod acme_requests;
 mod changes;
 mod ciphertexts;
+mod disk;
 mod files;
 mod messages;
 mod names;
 mod policies;
 mod query;
 mod saved_files;
+mod settings;
 mod templates;
 mod tokens;
 mod wires;
@@ -33,7 +35,7 @@ pub struct Target {
 }
 
 /// Every target.
-pub const TARGETS: [Target; 12] = [
+pub const TARGETS: [Target; 14] = [
     Target { name: "template", run: templates::run, seeds: templates::seeds, words: templates::WORDS },
     Target { name: "token", run: tokens::run, seeds: tokens::seeds, words: tokens::WORDS },
     Target { name: "json", run: wires::json, seeds: wires::json_seeds, words: messages::WORDS },
@@ -45,6 +47,8 @@ pub const TARGETS: [Target; 12] = [
     Target { name: "x509", run: x509::run, seeds: x509::seeds, words: &[] },
     Target { name: "ciphertext", run: ciphertexts::run, seeds: ciphertexts::seeds, words: &[] },
     Target { name: "files", run: files::run, seeds: files::seeds, words: &[] },
+    Target { name: "disk", run: disk::run, seeds: disk::seeds, words: &[] },
+    Target { name: "settings", run: settings::run, seeds: settings::seeds, words: settings::WORDS },
     Target { name: "acme", run: acme_requests::run, seeds: acme_requests::seeds, words: acme_requests::WORDS },
 ];
 
