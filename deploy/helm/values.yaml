@@ -83,7 +83,7 @@ backup:
   everyMinutes: 60
   keepDays: 7
 
-# Without `backup`, each voter saves the cluster to a volume of its own. Copy the files to another place. With `backup`, set `enabled` to false
+# Each voter saves the cluster to a volume of its own. Copy the files to another place. With `backup`, set `enabled` to false
 # before the installation: Kubernetes cannot remove the volumes later.
 snapshots:
   enabled: true
