@@ -9,6 +9,7 @@
 //! cluster.snapshot   snapshot file
 //! audit-records…     exported audit records, and their public key
 //! recording.json     a `Recording`
+//! peer/              after 0.3.0: data directory and seal key of another Region, with a copy of the identities and a rekeyed disk
 //! proto/, deploy/    messages and sample configuration
 //! ```
 //!
@@ -26,31 +27,13 @@ use tests::chaos::net;
 use tests::chaos::shim::Faults;
 use tests::{Cluster, JsonClient, Options, Pytest, checkout, program, pytest, recordings, tool, unpack};
 
-/// Scripts for the log: commands of every service, and no large values.
-const SCRIPTS: [&str; 19] = [
-    "test_kms_aliases.py",
-    "test_kms_deletion.py",
-    "test_kms_grants.py",
-    "test_kms_policies.py",
-    "test_kms_rotation.py",
-    "test_ssm_versions.py",
-    "test_secretsmanager_lifecycle.py",
-    "test_secretsmanager_stages.py",
-    "test_iam_users.py",
-    "test_iam_roles.py",
-    "test_iam_managed_policies.py",
-    "test_ram_shares.py",
-    "test_acmpca_authorities.py",
-    "test_acm_certificates.py",
-    "test_acm_acme.py",
-    "test_events_rules.py",
-    "test_sns_topics.py",
-    "test_cloudtrail_trails.py",
-    "test_cloudwatch_alarms.py",
-];
+/// Lists the scripts that fill the log, in groups.
+const SCRIPT_LIST: &str = "tests/python/release_scripts.txt";
+/// The archives from before feature level 4. They are not encrypted, and lack its resources and the peer cluster.
+const BEFORE_LEVEL_4: [&str; 3] = ["0.1.0.tar.gz", "0.2.0.tar.gz", "0.3.0.tar.gz"];
 /// Another account, which the scripts need.
 const OTHER_ACCOUNT: &str = "222233334499";
-/// The Region of the cluster with which the recorded one exchanges replicas. It is not in the archive.
+/// The Region of the cluster with which the recorded one exchanges replicas.
 const OTHER_REGION: &str = "eu-west-1";
 /// The address of the OpenID provider, in the recorder's network namespace. A production cluster calls none on loopback.
 const PROVIDER_ADDRESS: &str = "10.0.0.1";
@@ -59,6 +42,10 @@ const DELETED: &str = "recorded/deleted";
 /// The files of the archive that belong to the cluster's directory.
 const FILES: [&str; 7] =
     ["zone-a", "zone-a.seal", "buckets", "cluster.snapshot", "audit-records", "audit-records.pem", "recording.json"];
+/// The directory of the archive that has [`PEER_FILES`].
+const PEER: &str = "peer";
+/// The files of the archive that belong to the peer cluster's directory.
+const PEER_FILES: [&str; 2] = ["zone-a", "zone-a.seal"];
 
 /// What the tests know about an archive.
 #[derive(Serialize, Deserialize)]
@@ -72,6 +59,13 @@ struct Recording {
     reads: Vec<Read>,
     /// What `release_record.py` has left for `release_replay.py`. Release 0.1.0 has none of those features.
     resources: Option<Value>,
+}
+
+impl Recording {
+    /// True if `release_record_level_4.py` has run.
+    fn has_level_4(&self) -> bool {
+        self.resources.as_ref().is_some_and(|resources| resources["level_4"].is_object())
+    }
 }
 
 #[derive(Serialize, Deserialize)]
@@ -162,6 +156,8 @@ async fn check_archive(archive: &Path) -> Result<()> {
     let recording: Recording = serde_json::from_slice(&std::fs::read(directory.join("recording.json"))?)?;
     let path = |name: &str| directory.join(name).display().to_string();
     ensure!(recording.resources.is_some() || archive.ends_with("0.1.0.tar.gz"), "the recording has no resources");
+    let is_before_level_4 = BEFORE_LEVEL_4.iter().any(|name| archive.ends_with(name));
+    ensure!(recording.has_level_4() || is_before_level_4, "the recording has no resources of feature level 4");
 
     // Start on the recorded data directory, and restore one deleted secret from the recorded backup.
     let canaries = Canaries::of_release(&cluster)?;
@@ -170,11 +166,13 @@ async fn check_archive(archive: &Path) -> Result<()> {
     let restored = cluster.operator(0, &["restore", "--secret", DELETED])?;
     let outcome = restored["resources"][0]["outcome"].as_str().unwrap_or_default();
     ensure!(outcome.starts_with("restored"), "{restored}");
-    replay_resources(&mut cluster, &recording)?;
+    replay_resources(&mut cluster, &recording, "directory")?;
     canaries.check_migrated(&cluster)?;
-    cluster.wait_encrypted(0)?;
+    if recording.has_level_4() {
+        check_peer(archive, &cluster, &recording).context("the peer cluster")?;
+    }
     restart_today_and_replay(&mut cluster, &recording).await?;
-    if ["0.1.0.tar.gz", "0.2.0.tar.gz", "0.3.0.tar.gz"].iter().any(|name| archive.ends_with(name)) {
+    if is_before_level_4 {
         use_keys_with_incomplete_policies(&cluster, &recording).await?;
     }
     for records in ["zone-a", "audit-records"] {
@@ -186,7 +184,10 @@ async fn check_archive(archive: &Path) -> Result<()> {
     // `--force` is needed because another test may listen on the port of the recorded node.
     let seal: [u8; 32] =
         std::fs::read(directory.join("zone-a.seal"))?.try_into().map_err(|_| anyhow!("a seal's key"))?;
-    for restore in [&["snapshot", "restore", &path("cluster.snapshot"), "--force"][..], &["restore", "--force"]] {
+    let snapshot = path("cluster.snapshot");
+    let from_snapshot = ["snapshot", "restore", snapshot.as_str(), "--force"];
+    let from_backup = ["restore", "--force"];
+    for (source, restore) in [("snapshot", from_snapshot.as_slice()), ("backup", from_backup.as_slice())] {
         let options = Options { nodes: 1, backups: true, seal: Some(seal), ..Options::default() };
         let mut empty = Cluster::prepare(&options)?;
         unpack(archive, empty.directory(), &["buckets"])?;
@@ -194,11 +195,44 @@ async fn check_archive(archive: &Path) -> Result<()> {
         empty.operator(0, restore)?;
         ensure!(empty.document(0)?["disk_encrypted"] == true, "the restored database is not encrypted");
         empty.wait_ready(0)?;
-        replay_resources(&mut empty, &recording).with_context(|| restore.join(" "))?;
+        replay_resources(&mut empty, &recording, source).with_context(|| restore.join(" "))?;
         canaries.check_migrated(&empty).with_context(|| restore.join(" "))?;
         restart_today_and_replay(&mut empty, &recording).await.with_context(|| restore.join(" "))?;
     }
     Ok(())
+}
+
+/// Starts the recorded peer cluster. `home` does not list it as a peer, so it has to serve from its own copy of the identities.
+fn check_peer(archive: &Path, home: &Cluster, recording: &Recording) -> Result<()> {
+    let mut peer = Cluster::prepare(&Options { nodes: 1, region: OTHER_REGION, ..Options::default() })?;
+    unpack(archive, peer.directory(), &[PEER])?;
+    move_peer_files(&peer.directory().join(PEER), peer.directory())?;
+    peer.add_peer_cluster(home)?;
+    set_identities_from(&peer, Some(home.region()))?;
+
+    start_at_recording_time(&mut peer, recording)?;
+    peer.wait_ready(0)?;
+    run_replay(&mut peer, recording, PEER, &["release_replay_peer.py"])?;
+    ensure!(peer.terminate(0)?, "the node did not exit cleanly");
+    audit(&["verify", &peer.zones()[0].data.display().to_string()])
+}
+
+fn move_peer_files(from: &Path, to: &Path) -> Result<()> {
+    std::fs::create_dir_all(to)?;
+    for name in PEER_FILES {
+        std::fs::rename(from.join(name), to.join(name)).with_context(|| format!("failed to move {name}"))?;
+    }
+    Ok(())
+}
+
+/// Sets or removes the home Region of the identities. The node reads it at its next start.
+fn set_identities_from(cluster: &Cluster, home: Option<&str>) -> Result<()> {
+    let path = &cluster.zones()[0].config;
+    let config = std::fs::read_to_string(path)?;
+    let setting = home.map(|region| format!("identities_from = {region:?}\n")).unwrap_or_default();
+    let other_lines: String =
+        config.split_inclusive('\n').filter(|line| !line.starts_with("identities_from")).collect();
+    Ok(std::fs::write(path, format!("{setting}{other_lines}"))?)
 }
 
 /// Starts a node with its clock at the time of the recording, because backups expire.
@@ -210,16 +244,27 @@ fn start_at_recording_time(cluster: &mut Cluster, recording: &Recording) -> Resu
 }
 
 /// Uses the recorded resources at a node of [`start_at_recording_time`].
-/// The script gets the node's clock, because tokens and certificates expire.
-fn replay_resources(cluster: &mut Cluster, recording: &Recording) -> Result<()> {
+fn replay_resources(cluster: &mut Cluster, recording: &Recording, source: &str) -> Result<()> {
+    let mut scripts = vec!["release_replay.py"];
+    if recording.has_level_4() {
+        scripts.push("release_replay_level_4.py");
+    }
+    run_replay(cluster, recording, source, &scripts)
+}
+
+/// Runs scripts in one process. It gets the node's clock, because tokens and certificates expire.
+/// `source` names the part of the archive that the node's state comes from.
+fn run_replay(cluster: &mut Cluster, recording: &Recording, source: &str, scripts: &[&str]) -> Result<()> {
     let Some(resources) = &recording.resources else { return Ok(()) };
     cluster.use_credentials(&recording.access_key_id, &recording.secret_access_key);
 
     let mut variables = cluster.environment(0).clone();
     variables.push(("LOCKSTEP_RESOURCES".to_owned(), resources.to_string()));
+    variables.push(("LOCKSTEP_REPLAY_SOURCE".to_owned(), source.to_owned()));
+    variables.push(("LOCKSTEP_DATA".to_owned(), cluster.zones()[0].data.display().to_string()));
     let environment: Vec<_> = variables.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect();
     let endpoint = &cluster.zones()[0].endpoint;
-    pytest(cluster, &Pytest { script: "release_replay.py", endpoint, arguments: &[], environment: &environment })
+    pytest(cluster, &Pytest { script: scripts[0], endpoint, arguments: &scripts[1..], environment: &environment })
 }
 
 /// Restarts the node with today's clock, and replays the recorded calls.
@@ -257,7 +302,8 @@ async fn record() -> Result<()> {
     let client = JsonClient::new(&cluster.zones()[0].endpoint, cluster.region(), cluster.credentials());
 
     // Create the resources, and then the backup, the snapshot file and the audit export.
-    let resources = Some(record_resources(&mut cluster)?);
+    let other_account_key = cluster.credential_of(OTHER_ACCOUNT)?;
+    let resources = Some(record_resources(&mut cluster, &other_account_key)?);
     let reads = create(&client).await?;
     cluster.operator(0, &["backup", "now"])?;
     let delete = json!({"SecretId": DELETED, "ForceDeleteWithoutRecovery": true});
@@ -266,12 +312,16 @@ async fn record() -> Result<()> {
     ensure!(cluster.terminate(0)?, "the node did not end well");
     audit(&["export", &path("zone-a"), &path("audit-records")])?;
 
-    // At its next start, RocksDB moves the write-ahead log to table files. The scripts write a new one, and the archive has both. They
-    // run last, so that the other files stay small.
-    cluster.run(0)?;
-    cluster.wait_ready(0)?;
-    run_scripts(&cluster)?;
-    ensure!(cluster.terminate(0)?, "the node did not end well");
+    // At each start, RocksDB moves the write-ahead log to table files. The last scripts write a new one, and the archive has both.
+    // The scripts run last, so that the other files stay small.
+    let script_list = std::fs::read_to_string(checkout().join(SCRIPT_LIST))?;
+    for group in script_list.split("\n\n") {
+        let scripts: Vec<&str> = group.lines().filter(|line| !line.starts_with('#')).collect();
+        cluster.run(0)?;
+        cluster.wait_ready(0)?;
+        run_scripts(&cluster, &scripts, &other_account_key)?;
+        ensure!(cluster.terminate(0)?, "the node did not exit cleanly");
+    }
     let recording = Recording { stopped_at: now_millis()?, access_key_id, secret_access_key, reads, resources };
     std::fs::write(directory.join("recording.json"), serde_json::to_vec_pretty(&recording)?)?;
 
@@ -279,7 +329,7 @@ async fn record() -> Result<()> {
     tar.args(["--create", "--gzip", "--owner=0", "--group=0", "--file"]).arg(&archive);
     // The disk reserve is 64 MiB of zeroes. RocksDB never reads its own logs and options.
     tar.args(["--exclude=reserve", "--exclude=admin.sock", "--exclude=LOG*", "--exclude=OPTIONS-*"]);
-    tar.arg("--directory").arg(&directory).args(FILES);
+    tar.arg("--directory").arg(&directory).args(FILES).arg(PEER);
     tar.arg("--directory").arg(sources).args(["proto", "deploy/lockstep.toml"]);
     ensure!(tar.status()?.success(), "tar failed");
     net::done();
@@ -287,11 +337,15 @@ async fn record() -> Result<()> {
 }
 
 /// Runs `release_record.py` with a second account and a second Region. Returns [`Recording::resources`].
-fn record_resources(cluster: &mut Cluster) -> Result<Value> {
+///
+/// A rekey purges the log, and a copy of the identities cannot change them. So the peer cluster gets both, and its files go to [`PEER`].
+fn record_resources(cluster: &mut Cluster, other_account_key: &(String, String)) -> Result<Value> {
     let mut peer = Cluster::start_with(Options { nodes: 1, region: OTHER_REGION, ..Options::default() })?;
+    let home = cluster.region();
     cluster.add_peer_cluster(&peer)?;
     peer.add_peer_cluster(cluster)?;
     for configured in [&mut *cluster, &mut peer] {
+        set_identities_from(configured, Some(home))?;
         ensure!(configured.terminate(0)?, "the node did not exit cleanly");
         configured.run(0)?;
         configured.wait_ready(0)?;
@@ -301,25 +355,37 @@ fn record_resources(cluster: &mut Cluster) -> Result<Value> {
     let settings = json!({
         "output": output,
         "provider_address": PROVIDER_ADDRESS,
-        "other_account_key": cluster.credential_of(OTHER_ACCOUNT)?,
-        "peer": {"endpoint": peer.zones()[0].endpoint, "region": OTHER_REGION, "key": peer.credentials()},
+        "other_account_key": other_account_key,
+        "peer": {
+            "endpoint": peer.zones()[0].endpoint,
+            "region": OTHER_REGION,
+            "key": peer.credentials(),
+            "data": peer.zones()[0].data,
+        },
     });
-    let environment = [("LOCKSTEP_SETTINGS", &*settings.to_string())];
+    let settings = settings.to_string();
+    let data = cluster.zones()[0].data.display().to_string();
+    let environment = [("LOCKSTEP_SETTINGS", settings.as_str()), ("LOCKSTEP_DATA", data.as_str())];
     let endpoint = &cluster.zones()[0].endpoint;
     pytest(cluster, &Pytest { script: "release_record.py", endpoint, arguments: &[], environment: &environment })?;
+
+    ensure!(peer.terminate(0)?, "the peer node did not exit cleanly");
+    move_peer_files(peer.directory(), &cluster.directory().join(PEER))?;
+    set_identities_from(cluster, None)?;
     Ok(serde_json::from_slice(&std::fs::read(output)?)?)
 }
 
-/// Runs [`SCRIPTS`], which fill the log with commands.
-fn run_scripts(cluster: &Cluster) -> Result<()> {
-    let (access_key_id, secret) = cluster.credential_of(OTHER_ACCOUNT)?;
+/// Runs one group of [`SCRIPT_LIST`].
+fn run_scripts(cluster: &Cluster, scripts: &[&str], other_account_key: &(String, String)) -> Result<()> {
+    let (script, arguments) = scripts.split_first().context("a group of scripts is empty")?;
+    let (access_key_id, secret) = other_account_key;
     let environment = [
         ("LOCKSTEP_OTHER_ACCOUNT", OTHER_ACCOUNT),
-        ("LOCKSTEP_OTHER_ACCESS_KEY_ID", &access_key_id),
-        ("LOCKSTEP_OTHER_SECRET_ACCESS_KEY", &secret),
+        ("LOCKSTEP_OTHER_ACCESS_KEY_ID", access_key_id),
+        ("LOCKSTEP_OTHER_SECRET_ACCESS_KEY", secret),
     ];
     let endpoint = &cluster.zones()[0].endpoint;
-    pytest(cluster, &Pytest { script: SCRIPTS[0], endpoint, arguments: &SCRIPTS[1..], environment: &environment })
+    pytest(cluster, &Pytest { script, endpoint, arguments, environment: &environment })
 }
 
 /// Creates resources with every kind of ciphertext, and returns calls that read them.

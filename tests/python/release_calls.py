@@ -1,20 +1,55 @@
-"""Calls that release_record.py and release_replay.py share."""
+"""Calls that the scripts release_record*.py and release_replay*.py share."""
 
 import contextlib
 import importlib
 import json
+import os
+import subprocess
 import urllib.error
 import urllib.request
 
 import grpc
+import identities
 import protos
 import stacks
 import wires
 from waiting import SECONDS_MAX
 
 ROOT = wires.Aws()
+IAM = identities.service()
+DATA = os.environ["LOCKSTEP_DATA"]
 PARAMETER, VALUE = "/release/value", "recorded"
-WATCHED = "/release/watched"
+WATCHED, ATOMIC = "/release/watched", "/release/atomic"
+PREVIOUS_PASSWORD = [{"ParameterKey": "Password", "UsePreviousValue": True}]
+
+
+def lockstep(*arguments, wire=ROOT, exit_codes=(0,)):
+    variables = {"AWS_ENDPOINT_URL": protos.ENDPOINT, "AWS_REGION": wires.REGION}
+    variables |= {"AWS_ACCESS_KEY_ID": wire.access_key, "AWS_SECRET_ACCESS_KEY": wire.secret_key}
+    if wire.session_token:
+        variables["AWS_SESSION_TOKEN"] = wire.session_token
+    line = [os.environ["LOCKSTEP_TEST_PROGRAM"], *arguments]
+    done = subprocess.run(line, env=os.environ | variables, capture_output=True, text=True, timeout=SECONDS_MAX)
+    assert done.returncode in exit_codes, (arguments, done.returncode, done.stdout, done.stderr)
+    return done.stdout.strip()
+
+
+def operator(*arguments, data=DATA, exit_codes=(0,)):
+    """Runs an operator's command at the node with this data directory, and returns its document."""
+    return json.loads(lockstep("operator", *arguments, "--node", data, "--output", "json", exit_codes=exit_codes))
+
+
+def label_events(secret):
+    """Returns the details of the events `Secret Label Updated` of a secret."""
+    events = [json.loads(line)["event"] for line in lockstep("events", "--node", DATA).splitlines()]
+    details = [event["detail"] for event in events if event["detail-type"] == "Secret Label Updated"]
+    return [detail for detail in details if detail["name"] == secret]
+
+
+def create_role(name, trust):
+    arn = IAM.CreateRole(RoleName=name, AssumeRolePolicyDocument=trust)["Role"]["Arn"]
+    IAM.PutRolePolicy(RoleName=name, PolicyName="values", PolicyDocument=identities.policy(["ssm:*", "secretsmanager:*"]))
+    return arn
 
 
 def post(target, members, token=None):
@@ -49,15 +84,21 @@ def stack_template(value):
     return stacks.template(resources, Parameters={"Password": {"Type": "String", "NoEcho": True}}, Outputs=outputs)
 
 
+def inheriting_template(text):
+    """A secret whose value is `text`, with the hidden parameter in place of ${Password}."""
+    secret = stacks.resource("SecretsManager::Secret", Name="release/inherited", SecretString={"Fn::Sub": text})
+    return stacks.template({"Login": secret}, Parameters={"Password": {"Type": "String", "NoEcho": True}})
+
+
 @contextlib.contextmanager
-def watch(service, position=None):
-    """Yields the messages about the parameters or secrets below WATCHED."""
+def watch(service, position=None, path=WATCHED):
+    """Yields the messages about the parameters or secrets below `path`."""
     if service == "ssm":
         module = importlib.import_module("watch.v1.watch_pb2")
-        request = module.WatchRequest(path=WATCHED, from_position=position)
+        request = module.WatchRequest(path=path, from_position=position)
     else:
         module = importlib.import_module("secret_watch.v1.secret_watch_pb2")
-        request = module.WatchRequest(name_prefix=WATCHED, from_position=position)
+        request = module.WatchRequest(name_prefix=path, from_position=position)
 
     method = f"/lockstep.{service}.watch.v1.WatchService/Watch"
     body = protos.serialize(request)
@@ -74,11 +115,11 @@ def create_watched(service, name):
         ROOT.secrets.CreateSecret(Name=f"{WATCHED}/{name}", SecretString=VALUE)
 
 
-def changes_until(messages, name):
+def changes_until(messages, name, path=WATCHED):
     """Returns the changes up to that of this name."""
     changes = []
     for message in messages:
         changes += [{"operation": change.operation, "name": change.name, "position": change.position} for change in message.changes]
-        if changes and changes[-1]["name"] == f"{WATCHED}/{name}":
+        if changes and changes[-1]["name"] == f"{path}/{name}":
             return changes
     raise AssertionError(f"the stream ended after {changes}")

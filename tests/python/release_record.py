@@ -10,7 +10,6 @@ import json
 import os
 import pathlib
 import ssl
-import subprocess
 import threading
 import time
 import urllib.parse
@@ -19,21 +18,38 @@ import authorities
 import identities
 import issuers
 import jwt
-import protos
+import release_record_level_4
 import stacks
 import trust_anchors
 import wires
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes
-from release_calls import PARAMETER, ROOT, VALUE, assume, caller, changes_until, create_watched, post, stack_template, watch
-from waiting import SECONDS_MAX, wait_for
+from release_calls import (
+    IAM,
+    PARAMETER,
+    ROOT,
+    VALUE,
+    assume,
+    caller,
+    changes_until,
+    create_role,
+    create_watched,
+    lockstep,
+    post,
+    stack_template,
+    watch,
+)
+from waiting import wait_for
 
 SETTINGS = json.loads(os.environ["LOCKSTEP_SETTINGS"])
-IAM = identities.service()
 EC = ("EC_prime256v1", "SHA256WITHECDSA")
 
 
 def test_record(tmp_path):
+    # The peer cluster accepts the root user's key once it has copied the identities.
+    peer = Peer(region=SETTINGS["peer"]["region"])
+    wait_for(peer.kms.ListKeys)
+
     ROOT.ssm.PutParameter(Name=PARAMETER, Type="String", Value=VALUE)
     session = record_session()
     resources = {
@@ -44,27 +60,14 @@ def test_record(tmp_path):
         "trust_anchor": record_trust_anchor(),
         "secret_replica": record_secret_replica(),
         "regional_secret": record_regional_secret(),
-        "ca_replicas": record_ca_replicas(),
+        "ca_replicas": record_ca_replicas(peer),
         "watch": {service: record_watch(service) for service in ("ssm", "secretsmanager")},
     }
+
+    provider = Provider(SETTINGS["provider_address"], tmp_path)
+    resources["level_4"] = release_record_level_4.record(tmp_path, provider, peer)
+    provider.shutdown()
     pathlib.Path(SETTINGS["output"]).write_text(json.dumps(resources, default=str))
-
-
-def lockstep(*arguments, wire=ROOT):
-    variables = {"AWS_ENDPOINT_URL": protos.ENDPOINT, "AWS_REGION": wires.REGION}
-    variables |= {"AWS_ACCESS_KEY_ID": wire.access_key, "AWS_SECRET_ACCESS_KEY": wire.secret_key}
-    if wire.session_token:
-        variables["AWS_SESSION_TOKEN"] = wire.session_token
-    line = [os.environ["LOCKSTEP_TEST_PROGRAM"], *arguments]
-    done = subprocess.run(line, env=os.environ | variables, capture_output=True, text=True, timeout=SECONDS_MAX)
-    assert done.returncode == 0, done.stderr
-    return done.stdout.strip()
-
-
-def create_role(name, trust):
-    arn = IAM.CreateRole(RoleName=name, AssumeRolePolicyDocument=trust)["Role"]["Arn"]
-    IAM.PutRolePolicy(RoleName=name, PolicyName="values", PolicyDocument=identities.policy(["ssm:*", "secretsmanager:*"]))
-    return arn
 
 
 def record_session():
@@ -100,9 +103,8 @@ class ProviderHandler(http.server.BaseHTTPRequestHandler):
 
     def do_POST(self):
         form = dict(urllib.parse.parse_qsl(self.rfile.read(int(self.headers["Content-Length"])).decode()))
-        now = int(time.time())
-        claims = {"iss": self.server.url, "aud": "lockstep", "iat": now, "exp": now + 600, **json.loads(form["code"])}
-        self.respond({"access_token": "a", "token_type": "Bearer", "id_token": jwt.encode(claims, self.server.key, "RS256", {"kid": "1"})})
+        token = self.server.token(aud="lockstep", **json.loads(form["code"]))
+        self.respond({"access_token": "a", "token_type": "Bearer", "id_token": token})
 
     def respond(self, document):
         body = json.dumps(document).encode()
@@ -131,6 +133,11 @@ class Provider(http.server.ThreadingHTTPServer):
         tls.load_cert_chain(directory / "server.pem")
         self.socket = tls.wrap_socket(self.socket, server_side=True)
         threading.Thread(target=self.serve_forever, daemon=True).start()
+
+    def token(self, **claims):
+        """Returns a signed ID token."""
+        now = int(time.time())
+        return jwt.encode({"iss": self.url, "iat": now, "exp": now + 600, **claims}, self.key, "RS256", {"kid": "1"})
 
     def sign_in(self, person):
         started = post("LockstepSignIn.StartSignIn", {"Url": self.url, "RedirectUri": "http://localhost:8251/callback"})
@@ -213,14 +220,15 @@ def record_regional_secret():
 class Peer(wires.Aws):
     """Calls the cluster of the other Region."""
 
+    data = SETTINGS["peer"]["data"]
+
     def client(self, service):
-        session = wires.session(*SETTINGS["peer"]["key"], region=self.region)
+        session = wires.session(self.access_key, self.secret_key, region=self.region)
         return session.client(service, endpoint_url=SETTINGS["peer"]["endpoint"])
 
 
-def record_ca_replicas():
+def record_ca_replicas(peer):
     """The recorded cluster has the primary of one CA, and the replica of another."""
-    peer = Peer(region=SETTINGS["peer"]["region"])
     return {"outgoing": replicate_ca(ROOT, peer.region), "incoming": replicate_ca(peer, ROOT.region)}
 
 

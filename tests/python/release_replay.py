@@ -19,6 +19,8 @@ from waiting import wait_for
 from wires import code_of, refusal
 
 RECORDED = json.loads(os.environ["LOCKSTEP_RESOURCES"])
+# From feature level 4 on, a restore starts a new comparison with the other Region, which the replay cannot reach.
+AWAITS_COMPARISON = "level_4" in RECORDED and os.environ["LOCKSTEP_REPLAY_SOURCE"] != "directory"
 
 
 def read(wire, name=PARAMETER):
@@ -104,7 +106,7 @@ def test_a_replica_in_another_account_follows_its_secret():
 def test_a_secret_lists_its_replica_in_another_region():
     recorded = RECORDED["regional_secret"]
     (replica,) = ROOT.secrets.DescribeSecret(SecretId=recorded["arn"])["ReplicationStatus"]
-    assert (replica["Region"], replica["Status"]) == (recorded["region"], "InSync")
+    assert (replica["Region"], replica["Status"]) == (recorded["region"], "InProgress" if AWAITS_COMPARISON else "InSync")
 
 
 def test_a_ca_lists_its_replica():

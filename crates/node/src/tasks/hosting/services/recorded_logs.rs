@@ -70,6 +70,22 @@ fn disk_keys(directory: &Path) -> DiskKeys {
     identity.open_disk_keys(&seal).expect("under the root key")
 }
 
+/// The kinds of commands that `release_record_level_4.py` has meant to put into the log. Releases up to 0.3.0 name none.
+fn required_kinds(archive: &Path) -> BTreeSet<u32> {
+    let mut tar = Command::new("tar");
+    tar.args(["--extract", "--gzip", "--to-stdout", "--file"]).arg(archive).arg("recording.json");
+    let output = tar.output().expect("tar starts");
+    let recording: serde_json::Value = serde_json::from_slice(&output.stdout).expect("a recording");
+
+    let Some(kinds) = recording.pointer("/resources/level_4/command_kinds") else { return BTreeSet::new() };
+    serde_json::from_value(kinds.clone()).expect("a list of numbers")
+}
+
+fn kinds_of(log: &[(u64, Vec<u8>)]) -> BTreeSet<u32> {
+    let envelopes = log.iter().filter_map(|(_, envelope)| Envelope::decode(envelope).ok());
+    envelopes.map(|envelope| envelope.proposal.kind).collect()
+}
+
 /// The chain hash after the log.
 fn replay(machine: &Machine, log: &[(u64, Vec<u8>)]) -> [u8; 32] {
     let mut tables = Tables::default();
@@ -98,10 +114,8 @@ fn the_legacy_log_replays_to_its_chain_hash() {
     assert_eq!(hex::encode(replay(&machine(), &log)), hex::encode(state.chain()));
 
     // The recorded log must cover these kinds of commands.
-    let envelopes = log.iter().filter_map(|(_, envelope)| Envelope::decode(envelope).ok());
-    let kinds: BTreeSet<u32> = envelopes.map(|envelope| envelope.proposal.kind).collect();
     let expected = [1..=2, 4..=4, 100..=100, 103..=104, 200..=216, 300..=305, 400..=408, 900..=901];
-    assert_eq!(kinds, expected.into_iter().flatten().collect());
+    assert_eq!(kinds_of(&log), expected.into_iter().flatten().collect());
 }
 
 #[test]
@@ -125,5 +139,9 @@ fn the_log_of_each_release_replays_to_its_chain_hash() {
              the file and record it again: cargo xtask record",
             archive.display()
         );
+
+        let kinds = kinds_of(&log);
+        let missing: Vec<u32> = required_kinds(&archive).difference(&kinds).copied().collect();
+        assert!(missing.is_empty(), "{} lacks the commands {missing:?}, and has {kinds:?}", archive.display());
     }
 }
