@@ -196,11 +196,12 @@ def test_own_access_agrees_with_real_calls(unique):
 
 
 def test_own_access_ends_at_the_permissions_boundary(unique):
-    arns = {path: ROOT.secrets.CreateSecret(Name=f"/{unique}/{path}/db", SecretString="v")["ARN"] for path in ("both", "granted", "bounded")}
+    paths = ("both", "granted", "bounded")
+    arns = {path: ROOT.secrets.CreateSecret(Name=f"/{unique}/{path}/db", SecretString="v")["ARN"] for path in paths}
     prefixes = {path: arn.rpartition("/")[0] for path, arn in arns.items()}
 
-    def allowing(action, *paths):
-        statement = {"Effect": "Allow", "Action": action, "Resource": [f"{prefixes[path]}/*" for path in paths]}
+    def allowing(action, *allowed):
+        statement = {"Effect": "Allow", "Action": action, "Resource": [f"{prefixes[path]}/*" for path in allowed]}
         return json.dumps({"Version": "2012-10-17", "Statement": [statement]})
 
     caller = user(unique)
