@@ -78,7 +78,6 @@ async fn either_version_leads_a_mixed_cluster() -> Result<()> {
     lead(&mut cluster, &load, OLD, NEW).await.context("the release leads")?;
     lead(&mut cluster, &load, NEW, OLD).await.context("this version leads")?;
 
-    create_stack_with_policy_arns(&cluster).await?;
     check_atomic_calls_in_mixed_cluster(&cluster, NEW).await?;
 
     // The release takes no part in a comparison of the tables.
@@ -94,6 +93,35 @@ async fn either_version_leads_a_mixed_cluster() -> Result<()> {
     eprintln!("the mixed cluster has all {} acknowledged writes; {} calls failed", acknowledged.len(), failed.len());
     let causes: BTreeSet<String> = failed.iter().map(|error| error.chars().take(120).collect()).collect();
     causes.iter().for_each(|cause| eprintln!("  {cause}"));
+    Ok(())
+}
+
+/// Checks that the release can read the caller that this version stores with a stack, including its session policy ARNs.
+/// The new node begins a long operation, and the leader, which runs the release, has to complete it.
+///
+/// There is no load, which could fill the account's quota of parameters before the stack is complete.
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs the program of a release: cargo xtask upgrade-test"]
+async fn a_leader_of_a_release_completes_a_stack() -> Result<()> {
+    let mut cluster = released_cluster()?;
+    ensure!(cluster.terminate(NEW)?, "the node did not exit cleanly");
+    cluster.use_program(NEW, &program());
+    cluster.run(NEW)?;
+    cluster.wait_ready(NEW)?;
+    cluster.make_leader(OLD)?;
+
+    let permission = Permission::create(&cluster, Source::SessionPolicy).await?;
+    let request = json!({"StackName": "mixed", "TemplateBody": long_template("mixed")});
+    let created = permission.clients[NEW].call("cloudformation", "CreateStack", &request).await;
+    if cluster.document(NEW)?["feature_level"] == 1 {
+        ensure!(created.is_err(), "version 0.1.0 has no stacks");
+        return Ok(());
+    }
+    created?;
+
+    let root = cluster.client(NEW);
+    let status = until_async("the operation ends", 5 * TIMEOUT, async || final_status(&root, "mixed").await).await?;
+    ensure!(status == "CREATE_COMPLETE", "the stack is {status}");
     Ok(())
 }
 
@@ -180,25 +208,6 @@ fn transfer(cluster: &Cluster, from: usize, to: usize) -> Result<()> {
         failures.push(format!("in term {term}: {response:?}, then {:?}", cluster.status(to)));
     }
     bail!("failed to transfer leadership from node {from} to node {to}: {failures:#?}")
-}
-
-/// Checks that the release can read the caller that this version stores with a stack, including its session policy ARNs.
-/// The new node begins a long operation, and the leader, which runs the release, has to complete it.
-async fn create_stack_with_policy_arns(cluster: &Cluster) -> Result<()> {
-    cluster.make_leader(OLD)?;
-    let permission = Permission::create(cluster, Source::SessionPolicy).await?;
-    let request = json!({"StackName": "mixed", "TemplateBody": long_template("mixed")});
-    let created = permission.clients[NEW].call("cloudformation", "CreateStack", &request).await;
-    if cluster.document(NEW)?["feature_level"] == 1 {
-        ensure!(created.is_err(), "version 0.1.0 has no stacks");
-        return Ok(());
-    }
-    created?;
-
-    let root = cluster.client(NEW);
-    let status = until_async("the operation ends", 5 * TIMEOUT, async || final_status(&root, "mixed").await).await?;
-    ensure!(status == "CREATE_COMPLETE", "the stack is {status}");
-    Ok(())
 }
 
 /// Checks a node of this version while another one runs the release: WriteValues is rejected and writes nothing, and GetValues works.

@@ -13,6 +13,7 @@ use std::process::{Command, Stdio};
 const TESTS: &[&str] = &[
     "upgrade::a_rolling_upgrade_loses_no_write",
     "upgrade::either_version_leads_a_mixed_cluster",
+    "upgrade::a_leader_of_a_release_completes_a_stack",
     "disk_encryption::an_upgraded_cluster_encrypts_one_node_at_a_time",
     "audit::an_upgrade_keeps_all_trails",
     "audit::holes::an_upgrade_repairs_the_trails_of_a_release",
