@@ -40,7 +40,8 @@ from waiting import wait_for
 # crates/node/src/tasks/hosting/services/recorded_logs.rs checks that the log has these.
 COMMAND_KINDS = {
     "Transaction": 16,
-    "OperatorCall": 31,  # contains RecreateSecret or RecreateParameter
+    "RecreateParameter": 310,
+    "RecreateSecret": 426,
     "RecordComparison": 990,
     "ParkDue": 1510,
     "UnparkDue": 1511,
