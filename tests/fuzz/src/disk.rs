@@ -63,7 +63,7 @@ struct Database {
 
 impl Database {
     fn create() -> Self {
-        let directory = tempfile::tempdir().expect("a folder");
+        let directory = tempfile::tempdir().expect("a directory");
         let engine = open(&directory).expect("a new database");
         let rows = (1..=3).map(|key| Change::Put(vec![key], vec![key; ROW_BYTES])).collect();
         engine.commit(rows, b"meta".to_vec()).expect("there is space");
@@ -71,7 +71,7 @@ impl Database {
 
         let mut plaintext = Vec::new();
         read_snapshot(&engine, &mut plaintext).expect("the snapshot is whole");
-        let mut files = std::fs::read_dir(directory.path().join("snapshots")).expect("the folder of snapshots");
+        let mut files = std::fs::read_dir(directory.path().join("snapshots")).expect("the snapshots");
         let snapshot_path = files.next().expect("one file").expect("an entry").path();
         let stored = std::fs::read(&snapshot_path).expect("a readable file");
         Self { directory, snapshot_path, stored, plaintext }
