@@ -8,7 +8,7 @@ use crate::failover::all_nodes_hold;
 use crate::theft::{steal, unready_reason};
 use anyhow::{Context, Result, ensure};
 use proto::kms::v1::{CreateAliasRequest, CreateKeyRequest};
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -16,6 +16,8 @@ use std::time::Duration;
 use tests::{Cluster, Dev, Load, Options, Process, checkout, lockstep, program, until};
 
 const SOON: Duration = Duration::from_secs(60);
+/// An access key for a development cluster, which accepts any.
+const ANYONE: (&str, &str) = ("anyone", "anything");
 
 /// A set of unseal shares, as `lockstep operator seal shares` prints it.
 struct Shares {
@@ -177,7 +179,7 @@ fn blocks(language: &str) -> Result<Vec<String>> {
 #[tokio::test(flavor = "multi_thread")]
 async fn after_the_runbooks_steps_a_lost_seal_key_no_longer_opens_the_node() -> Result<()> {
     let mut cluster = Cluster::start_with(Options { nodes: 1, ..Options::default() })?;
-    let secret = serde_json::json!({"Name": "db", "SecretString": "kept", "ClientRequestToken": "0".repeat(32)});
+    let secret = json!({"Name": "db", "SecretString": "kept", "ClientRequestToken": "0".repeat(32)});
     cluster.client(0).call("secretsmanager", "CreateSecret", &secret).await?;
     let config = cluster.zones()[0].config.clone();
     let use_key = |path: &Path| configure(&config, &format!("[seal]\nkind = \"file\"\npath = {path:?}\n"));
@@ -201,8 +203,7 @@ async fn after_the_runbooks_steps_a_lost_seal_key_no_longer_opens_the_node() -> 
     use_key(&new_key)?;
     cluster.run(0)?;
     cluster.wait_ready(0)?;
-    let read =
-        cluster.client(0).call("secretsmanager", "GetSecretValue", &serde_json::json!({"SecretId": "db"})).await?;
+    let read = cluster.client(0).call("secretsmanager", "GetSecretValue", &json!({"SecretId": "db"})).await?;
     assert_eq!(read["SecretString"], "kept");
     Ok(())
 }
@@ -231,6 +232,56 @@ fn seal_status_shows_a_dropped_seal_beside_another_of_its_kind() -> Result<()> {
     migrate(&cluster, 0, &kept)?;
     ensure!(seal_status(&cluster, 0)?.0 == Some(0));
     Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_seal_that_cannot_decrypt_is_rejected_before_it_has_the_only_copy_of_a_key() -> Result<()> {
+    let kms = Dev::start_with(&["--nodes", "1"])?;
+    let policy = json!({ "Version": "2012-10-17", "Statement": [
+        { "Effect": "Allow", "Principal": "*", "Action": "kms:*", "Resource": "*" },
+        { "Effect": "Deny", "Principal": "*", "Action": "kms:Decrypt", "Resource": "*" },
+    ] });
+    let created = kms.client()?.call("kms", "CreateKey", &json!({ "Policy": policy.to_string() })).await?;
+    let directory = tests::scratch();
+    let encrypts_only = kms_section(kms.endpoint()?, ANYONE, &created["KeyMetadata"]["KeyId"], directory.path())?;
+    let words = "the seal kms: it encrypts, but does not decrypt";
+
+    // After the rejected migration, the previous seal still opens the node.
+    let mut cluster = Cluster::start_with(Options { nodes: 1, ..Options::default() })?;
+    let config = cluster.zones()[0].config.clone();
+    let previous = std::fs::read(&config)?;
+    configure(&config, &encrypts_only)?;
+    rejection(&cluster, 0, &["seal", "migrate", "--config", &config.display().to_string()], words)?;
+    std::fs::write(&config, previous)?;
+    cluster.kill(0)?;
+    cluster.run(0)?;
+    cluster.wait_ready(0)?;
+
+    let mut empty = Cluster::prepare(&Options { nodes: 1, seals: Some(encrypts_only), ..Options::default() })?;
+    empty.run(0)?;
+    rejection(&empty, 0, &["init", "--account", tests::ACCOUNT], words)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_key_of_the_cluster_itself_is_not_its_only_seal() -> Result<()> {
+    let cluster = Cluster::start_with(Options { nodes: 1, region: "us-east-1", ..Options::default() })?;
+    let zone = &cluster.zones()[0];
+    let created = cluster.client(0).call("kms", "CreateKey", &json!({})).await?;
+    let key_id = &created["KeyMetadata"]["KeyId"];
+    let own = kms_section(&zone.endpoint, cluster.credentials(), key_id, cluster.directory())?;
+
+    configure(&zone.config, &format!("{own}[[seal]]\nkind = \"peers\"\n"))?;
+    rejection(&cluster, 0, &["seal", "migrate", "--config", &zone.config.display().to_string()], "is in this cluster")?;
+    migrate(&cluster, 0, &format!("{own}[[seal]]\nkind = \"file\"\npath = {:?}\n", zone.seal))
+}
+
+/// Returns the section of a seal with a key of the KMS at `url`. Writes the access key into `directory`.
+fn kms_section(url: &str, (id, secret): (&str, &str), key_id: &Value, directory: &Path) -> Result<String> {
+    let credentials = directory.join("credentials");
+    std::fs::write(&credentials, format!("[default]\naws_access_key_id = {id}\naws_secret_access_key = {secret}\n"))?;
+    Ok(format!(
+        "[[seal]]\nkind = \"kms\"\nurl = {url:?}\nregion = \"us-east-1\"\nkey_id = {key_id}\ncredentials = {credentials:?}\n"
+    ))
 }
 
 /// Replaces the seals in a configuration.

@@ -56,13 +56,8 @@ async fn disasters_with_a_kms() -> Result<()> {
     let kms = Dev::start_with(&["--nodes", "1"])?;
     let created = kms.client()?.call("kms", "CreateKey", &json!({})).await?;
     let directory = tests::scratch();
-    let credentials = directory.path().join("credentials");
-    std::fs::write(&credentials, "[default]\naws_access_key_id = anyone\naws_secret_access_key = anything\n")?;
-    let sections = format!(
-        "[seal]\nkind = \"kms\"\nurl = {:?}\nregion = \"us-east-1\"\nkey_id = {}\ncredentials = {credentials:?}\n",
-        kms.endpoint()?,
-        created["KeyMetadata"]["KeyId"]
-    );
+    let sections =
+        super::kms_section(kms.endpoint()?, super::ANYONE, &created["KeyMetadata"]["KeyId"], directory.path())?;
     check(Seal { sections, ..Seal::default() }).await
 }
 

@@ -51,6 +51,8 @@ enum SealError {
     CannotWrap,
     #[error("it opens nothing")]
     CannotUnwrap,
+    #[error("it encrypts, but does not decrypt: {0}")]
+    EncryptsOnly(Box<Self>),
     #[error(transparent)]
     Kms(#[from] kms::KmsSealError),
     #[error(transparent)]
@@ -291,6 +293,7 @@ fn decrypts_identity(root: &RootKey, stanzas: &[Stanza], identity: &Identity) ->
     seal.is_ok_and(|seal| identity.key_pair(&seal).is_ok())
 }
 
+/// Wraps a root key, and proves that the seal decrypts it again: a KMS or a module may allow only the first. Shares cannot be tried.
 async fn wrap(seal: &SealConfig, data_dir: &Path, root: &RootKey) -> Result<Stanza, SealError> {
     let (wrapping, detail): (Box<dyn Seal>, _) = match seal {
         SealConfig::Shares { public_key, .. } => {
@@ -310,7 +313,12 @@ async fn wrap(seal: &SealConfig, data_dir: &Path, root: &RootKey) -> Result<Stan
             (key_file.ok_or(SealError::CannotWrap)?, Vec::new())
         }
     };
-    root.stanza(seal.kind(), &*wrapping, detail).map_err(SealError::Crypto)
+    let stanza = root.stanza(seal.kind(), &*wrapping, detail)?;
+
+    match unwrap_stanza(seal, data_dir, &stanza).await {
+        Ok(_) | Err(SealError::NeedsShares) => Ok(stanza),
+        Err(cause) => Err(SealError::EncryptsOnly(Box::new(cause))),
+    }
 }
 
 /// Decrypts a root key with one seal of the configuration.

@@ -82,10 +82,7 @@ async fn wrap_like(stanza: &Stanza, root: &RootKey, seals: &Seals, data_dir: &Pa
             last_error = cause;
             continue;
         }
-        let wrapped = wrap(seal, data_dir, root).await?;
-        // A KMS or a module may encrypt under a key with which it does not decrypt.
-        unwrap_stanza(seal, data_dir, &wrapped).await?;
-        return Ok(wrapped);
+        return wrap(seal, data_dir, root).await;
     }
     Err(last_error)
 }

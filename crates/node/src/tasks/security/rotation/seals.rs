@@ -48,6 +48,7 @@ impl Member {
         let next_root = RootKey::generate();
         let mut interim_stanzas = seal::wrap_all(&config.seal, &self.data_dir, &current_root).await?;
         let next_stanzas = seal::wrap_all(&config.seal, &self.data_dir, &next_root).await?;
+        self.require_outside_seal(&config.seal, &next_stanzas)?;
         interim_stanzas.extend(self.seal.stanzas());
 
         for (root, stanzas) in [(current_root, interim_stanzas), (next_root, next_stanzas)] {
@@ -66,6 +67,24 @@ impl Member {
         let kinds: Vec<_> = config.seal.iter().map(|seal| seal.kind().to_owned()).collect();
         tracing::info!(seals = kinds.join(", "), "the node has other seals");
         Ok(MigrateSealsResponse { kinds })
+    }
+
+    /// Rejects seals that all depend on this cluster: they work now, and never again once all nodes have stopped.
+    fn require_outside_seal(&self, seals: &Seals, stanzas: &[Stanza]) -> Result<(), NodeError> {
+        let view = self.node.local();
+        let is_own_key = |(seal, stanza): (&SealConfig, &Stanza)| {
+            // A multi-Region key has the same id in the cluster of another Region.
+            let is_in_region = matches!(seal, SealConfig::Kms(kms) if kms.region == self.identity.region);
+            let header = crypto::parse_blob(&stanza.detail).filter(|_| is_in_region);
+            header.is_some_and(|header| kms::all_keys(&view).any(|(_, key_id)| key_id == header.key_id))
+        };
+
+        // `peers` has no stanza.
+        if seals.iter().filter(|seal| **seal != SealConfig::Peers).zip(stanzas).all(is_own_key) {
+            let text = "the key of the seal kms is in this cluster, which could never start again: add another seal";
+            return Err(NodeError::Refused(text.to_owned()));
+        }
+        Ok(())
     }
 
     fn write_all_files(&self, identity: &mut Identity, root: RootKey, stanzas: &[Stanza]) -> Result<(), NodeError> {
