@@ -138,6 +138,37 @@ async fn a_merge_repeats_revocations_and_keeps_newer_decisions() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn what_was_discarded_with_another_seal_does_not_return_from_an_older_file() -> Result<()> {
+    let mut cluster = Cluster::start_with(single())?;
+    let north = cluster.add_standby("north")?;
+    key_state(&cluster, &create_key(&cluster, north).await?).await?;
+
+    // Both files have the lost write. The operator copies the later one to the promoted site.
+    cluster.kill(north)?;
+    put(&cluster, 0, "/lost", "lost").await?;
+    let [older, later] = ["older", "later"].map(|name| cluster.directory().join(name).display().to_string());
+    for file in [&older, &later] {
+        cluster.operator(0, &["snapshot", "save", file])?;
+    }
+    promote(&mut cluster, 0, north)?;
+    let kept = cluster.zones()[north].data.join("superseded-copy.snapshot");
+    let seal = cluster.zones()[0].seal.display().to_string();
+    let list_older = ["lost-writes", "--from", &older, "--seal-key", &seal];
+
+    // Without the seal, the node cannot record what was given up.
+    std::fs::copy(&later, &kept)?;
+    let discarded = cluster.operator(north, &["lost-writes", "discard", "--yes"])?;
+    ensure!(discarded["warnings"].to_string().contains("could not be read"), "{discarded}");
+    ensure!(finding(&cluster, north, &list_older)?.to_string().contains("/lost"));
+
+    std::fs::copy(&later, &kept)?;
+    cluster.operator(north, &["lost-writes", "discard", "--yes", "--seal-key", &seal])?;
+    let listed = cluster.operator(north, &list_older)?;
+    ensure!(listed["sources"][0]["writes"] == json!([]), "{listed}");
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_backup_is_held_for_its_keys_and_values_wait_for_revocations() -> Result<()> {
     let mut cluster = Cluster::start_with(Options { backups: true, ..single() })?;
     cluster.operator(0, &["backup", "now"])?;

@@ -53,7 +53,7 @@ pub(super) async fn run(
         ));
     }
 
-    let listed = node.list_lost_writes(request).await.map_err(rejected)?.into_inner();
+    let listed = node.list_lost_writes(request.clone()).await.map_err(rejected)?.into_inner();
     // Only what the operator has seen is discarded.
     let discardable = listed.sources.iter().filter(|source| can_be_discarded(source));
     let sources: Vec<_> = discardable.map(|source| source.name.clone()).collect();
@@ -72,7 +72,8 @@ pub(super) async fn run(
         bail!("nothing was changed");
     }
 
-    let request = LostWritesRequest { sources, ..LostWritesRequest::default() };
+    // The node needs the seals again: it reads from each source up to where its writes are given up.
+    let request = LostWritesRequest { sources, ..request };
     let mut discarded = node.discard_lost_writes(request).await.map_err(rejected)?.into_inner();
     let is_unread_copy = |source: &LostWritesSource| source.name.starts_with(REGION) && !can_be_discarded(source);
     discarded.sources.extend(listed.sources.into_iter().filter(is_unread_copy));

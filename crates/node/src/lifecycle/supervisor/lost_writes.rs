@@ -126,16 +126,22 @@ impl Supervisor {
         }
 
         response.sources.extend(lost_identities::sources(member, request, Task::Discard).await?);
+        let mut warnings = Vec::new();
         for source in sources {
             // An unreadable source is released too, but has no position to settle.
             if let Ok(past) = source.open(member, &config, &opener).await {
                 let settlement = Position::of(&past).settlement(&member.node.local());
                 member.propose(settlement).await?;
+            } else {
+                let name = source.to_report().name;
+                warnings
+                    .push(format!("{name} could not be read, so a merge of another source can bring back its writes"));
             }
             source.release(member).await?;
             response.sources.push(LostWritesSource { is_released: true, ..source.to_report() });
         }
-        Ok(LostWritesResponse { warnings: opener.warnings(), ..response })
+        warnings.extend(opener.warnings());
+        Ok(LostWritesResponse { warnings, ..response })
     }
 }
 
