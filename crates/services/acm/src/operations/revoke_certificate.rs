@@ -30,11 +30,18 @@ pub(crate) async fn run(
     acm.revoke_at_authority(&call, &record, reason).await?;
     let command = RevokeCertificateCommand {
         account: call.caller.account.to_string(),
-        id: record.id,
+        id: record.id.clone(),
         reason: reason.into(),
         issued_at: record.issued_at,
     };
     acm.host.propose::<_, AcmError>(&call, permit, command).await?;
+
+    // The command succeeds without an effect after a renewal, as it does in the logs of earlier releases.
+    let current = tables::certificate(&*acm.host.read().await?, &call.caller.account, &record.id);
+    if current.is_some_and(|current| current.is_issued()) {
+        let text = "The certificate was renewed meanwhile. The previous one is revoked, and the new one is not.";
+        return Err(AcmError::Conflict(text.to_owned()));
+    }
     Ok(RevokeCertificateResponse { certificate_arn: Some(arn.to_string()) })
 }
 

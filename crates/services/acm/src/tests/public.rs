@@ -12,7 +12,7 @@ use rcgen::{CertificateSigningRequestParams, date_time_ymd};
 use serde_json::{Value, json};
 use state_machine::event_log;
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Barrier, Mutex};
 
 const HOUR: u64 = 3_600_000;
 const DAY: u64 = 24 * HOUR;
@@ -29,6 +29,8 @@ struct FakeServers {
     orders: Mutex<Vec<Order>>,
     registrations: Mutex<u32>,
     revocations: Mutex<u32>,
+    /// If set, the next revocation waits here twice: to say that it has begun, and to go on.
+    revocation_pause: Mutex<Option<Arc<Barrier>>>,
     blocked_reason: Mutex<Option<&'static str>>,
     /// The server's response, if it has renewal information.
     advice: Mutex<Option<Result<Option<RenewalInformation>, String>>>,
@@ -100,6 +102,10 @@ impl AcmeIssuer for FakeServers {
 
     async fn revoke(&self, _: &Secret, _: &[u8], _: RevocationReason) -> Result<(), String> {
         *self.revocations.lock().expect("a lock") += 1;
+        if let Some(pause) = self.revocation_pause.lock().expect("a lock").take() {
+            pause.wait();
+            pause.wait();
+        }
         Ok(())
     }
 }
@@ -178,6 +184,38 @@ fn a_revocation_fails_while_the_issuer_is_blocked() {
 
     *servers.blocked_reason.lock().expect("a lock") = None;
     test.acm(ACCOUNT, "RevokeCertificate", body).expect("revoked");
+    assert_eq!(described(&test, &arn)["Status"], "REVOKED");
+}
+
+#[test]
+fn a_revocation_that_a_renewal_overtakes_fails_and_can_be_repeated() {
+    let (test, servers) = with_acme_issuer();
+    let arn = request(&test, "DNS");
+    test.pass_millis(1_000);
+    servers.add_record(&described(&test, &arn));
+    test.pass_millis(10_000);
+    export(&test, &arn);
+    test.pass_millis(1_000);
+    test.acm(ACCOUNT, "RenewCertificate", json!({"CertificateArn": arn})).expect("it begins");
+
+    let pause = Arc::new(Barrier::new(2));
+    *servers.revocation_pause.lock().expect("a lock") = Some(pause.clone());
+    let body = json!({"CertificateArn": arn, "RevocationReason": "KEY_COMPROMISE"});
+    let revoke = || test.acm(ACCOUNT, "RevokeCertificate", body.clone());
+    let overtaken = std::thread::scope(|threads| {
+        let revocation = threads.spawn(revoke);
+        pause.wait();
+        test.pass_millis(0);
+        pause.wait();
+        revocation.join().expect("no panic")
+    });
+
+    assert_eq!(described(&test, &arn)["Status"], "ISSUED");
+    let error = overtaken.expect_err("the renewed certificate is valid");
+    assert!(error.starts_with("ConflictException: The certificate was renewed meanwhile"), "{error}");
+
+    export(&test, &arn);
+    revoke().expect("revoked");
     assert_eq!(described(&test, &arn)["Status"], "REVOKED");
 }
 
