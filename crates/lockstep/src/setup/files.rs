@@ -17,6 +17,8 @@ const PEERS_PORT: u16 = 8444;
 const METRICS_PORT: u16 = 9464;
 /// Characters in a line of PEM (RFC 7468).
 const PEM_LINE: usize = 64;
+/// systemd gives the files here to the unit's user. They are read-only, and exist only while the unit runs.
+const SYSTEMD_CREDENTIALS: &str = "/run/credentials";
 
 /// Returns the node's configuration. Writes it, and makes the seal's key, if they do not exist.
 ///
@@ -52,14 +54,18 @@ fn make_seal_keys(config: &Config) -> Result<()> {
     if DataDirectory::identity_in(&config.data_dir).exists() {
         return Ok(());
     }
-    for seal in config.seal.iter() {
-        if let SealConfig::File { path } = seal
-            && !path.exists()
-        {
-            node::make_seal_key(path)?;
-        }
+    for path in seal_keys(config).filter(|path| !path.exists()) {
+        node::make_seal_key(path)?;
     }
     Ok(())
+}
+
+/// The key files of the node's seals, except those that systemd provides.
+pub fn seal_keys(config: &Config) -> impl Iterator<Item = &Path> {
+    config.seal.iter().filter_map(|seal| match seal {
+        SealConfig::File { path } if !path.starts_with(SYSTEMD_CREDENTIALS) => Some(path.as_path()),
+        _ => None,
+    })
 }
 
 /// A new server on the default path has the default data directory. Otherwise, everything is beside the configuration.
@@ -178,6 +184,19 @@ mod tests {
             configuration(&path, &machine(), None).expect("read");
             assert_eq!(key.exists(), !has_data);
         }
+    }
+
+    #[test]
+    fn a_credential_of_systemd_is_left_alone() {
+        let temp = tempfile::tempdir().expect("temp");
+        let path = temp.path().join("lockstep.toml");
+        let key = temp.path().join("seal.key");
+        let config = configuration(&path, &machine(), None).expect("written");
+        assert_eq!(seal_keys(&config).collect::<Vec<_>>(), [&key]);
+
+        let text = std::fs::read_to_string(&path).expect("there");
+        let text = text.replace(&key.display().to_string(), "/run/credentials/lockstep.service/seal.key");
+        assert_eq!(seal_keys(&Config::parse(&text, &path).expect("valid")).count(), 0);
     }
 
     #[test]

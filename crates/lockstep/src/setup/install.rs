@@ -1,10 +1,10 @@
 //! Installs the program, its user and its systemd unit on this machine, as the Debian package does.
 
-use super::{program, unit};
+use super::{files, program, unit};
 use crate::args::{DEFAULT_CONFIG, JOIN_TOKEN};
 use crate::status::DEFAULT_DATA;
 use anyhow::{Context as _, Result, ensure};
-use node::{Config, SealConfig};
+use node::Config;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 use std::process::Command;
@@ -30,10 +30,8 @@ pub fn install(config: &Config, restarts: bool) -> Result<()> {
     let readers = format!("root:{USER}");
     run("chown", &[&readers, DEFAULT_CONFIG])?;
     std::fs::set_permissions(DEFAULT_CONFIG, std::fs::Permissions::from_mode(0o640))?;
-    for seal in config.seal.iter() {
-        if let SealConfig::File { path } = seal {
-            run("chown", &[&owner, &path.display().to_string()])?;
-        }
+    for path in files::seal_keys(config) {
+        run("chown", &[&owner, &path.display().to_string()])?;
     }
     if Path::new(DEFAULT_DATA).exists() {
         // The node may have run in the foreground as root.
