@@ -10,7 +10,7 @@ use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
 use tonic::{Code, Status};
 
-/// Values are read at least this often, because Watch misses changes of labels and of other accounts' parameters.
+/// Values are read at least this often, because Watch misses removed labels, and changes of other accounts' parameters.
 const READ_INTERVAL: Duration = Duration::from_secs(300);
 
 /// How often values are read if the caller may not watch them. Each read leaves an audit record.

@@ -55,7 +55,7 @@ pub struct Events {
     /// Also prints the positions of messages of topics and of changes of secrets, without content. A skipped position is then a lost event.
     #[arg(long)]
     pub all_positions: bool,
-    /// Prints only the events that could not be delivered to a rule's target, each with the reason.
+    /// Prints only the events and messages of topics that could not be delivered, each with the reason.
     #[arg(long, conflicts_with_all = ["follow", "after", "all_positions"])]
     pub undelivered: bool,
     /// The format of undelivered events: a table, or JSON with one event per line, which has everything.

@@ -105,7 +105,7 @@ pub struct Config {
     /// VPC endpoints: further ports for clients, which policies can require.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub endpoints: Vec<Endpoint>,
-    /// The certificate of the clients' port. Without one the port serves plain HTTP, on loopback only.
+    /// The certificate of the clients' port. Without one the port serves plain HTTP, on loopback only unless `clients_in_clear` is set.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tls: Option<Tls>,
     /// The seal that protects the secrets on disk. Required. For several seals, write `[[seal]]` for each.

@@ -272,7 +272,7 @@ pub const AUDIT_MESSAGE_BYTES_MAX: usize = 64 << 20;
 pub const AUDIT_DAYS_DEFAULT: u64 = 90;
 /// Longest time that may be configured, in days: ten years.
 pub const AUDIT_DAYS_MAX: u64 = 3_660;
-/// Default size of the audit records of all nodes on one node, compressed, in bytes: some 25 million records.
+/// Default size of the audit records of all nodes on one node, compressed, in bytes.
 pub const AUDIT_BYTES_DEFAULT: u64 = 4 << 30;
 /// Minimum of `[limits] audit_bytes`.
 pub const AUDIT_BYTES_MIN: u64 = 64 << 20;

@@ -46,7 +46,8 @@ pub(super) fn lost_changes(histories: &Histories<'_>) -> Vec<Item> {
 
     for lost in members(&theirs).filter(|lost| Some(lost.admitted_at) != forked_at) {
         if !ours.iter().any(|node| node.is(lost)) && members(&ours).all(|member| member.name != lost.name) {
-            let advice = "it joined in the lost writes. Merge its file, empty it, and join it with a new token";
+            let advice =
+                "it joined in the lost writes. Merge its file, move its data aside, and join it with a new token";
             items.push(lost.item(Step::Other(advice.to_owned())));
         }
     }

@@ -8,7 +8,7 @@ use jiff::Timestamp;
 use serde_json::json;
 use std::collections::BTreeSet;
 
-/// This machine's clock may be ahead of the nodes' by as much as a signature allows.
+/// How far this machine's clock may be ahead of the nodes': more than a signature allows.
 const CLOCK_SKEW_SECONDS_MAX: i64 = 15 * 60;
 
 /// Returns true if the revocation was committed.

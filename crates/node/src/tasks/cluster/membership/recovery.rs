@@ -109,7 +109,7 @@ impl Member {
         if let Some(index) = refusals.iter().position(|refusal| *refusal == Some(Code::PermissionDenied)) {
             return reject(format!(
                 "{} has removed this node: the cluster continues there, or can be recovered there. To use this machine again, merge any \
-                 superseded.snapshot in it (lockstep operator lost-writes), empty {}, and join with a new token",
+                 superseded.snapshot in it (lockstep operator lost-writes), move the files in {} aside, and join with a new token",
                 alive[index].name,
                 self.data_dir.display()
             ));
