@@ -163,8 +163,10 @@ async fn what_was_discarded_with_another_seal_does_not_return_from_an_older_file
 
     std::fs::copy(&later, &kept)?;
     cluster.operator(north, &["lost-writes", "discard", "--yes", "--seal-key", &seal])?;
-    let listed = cluster.operator(north, &list_older)?;
-    ensure!(listed["sources"][0]["writes"] == json!([]), "{listed}");
+    // Only keys can still be merged: here the default keys of both services.
+    let listed = finding(&cluster, north, &list_older)?;
+    let writes = listed["sources"][0]["writes"].as_array().context("a list")?;
+    ensure!(writes.iter().map(|write| &write["kind"]).eq(["key", "key"]), "{listed}");
     Ok(())
 }
 
