@@ -19,8 +19,9 @@ pub const WHEEL: &str = "wheel==0.45.1";
 /// The part of the wheel's metadata with the dependencies of its pytest plugin.
 pub const TEST_EXTRA: &str =
     "Provides-Extra: test\nRequires-Dist: pytest>=7; extra == 'test'\nRequires-Dist: boto3>=1.28; extra == 'test'\n";
-/// PyPI and npm accept larger files only on request. The unoptimized binary of the tests is not published.
-const PACKAGE_BYTES_MAX: u64 = 40 << 20;
+/// PyPI accepts larger files only on request: <https://docs.pypi.org/project-management/storage-limits>. The unoptimized
+/// binary of the tests is not published.
+const PACKAGE_BYTES_MAX: u64 = 100_000_000;
 
 /// What every package of the program contains.
 struct Contents {
