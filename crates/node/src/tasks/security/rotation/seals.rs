@@ -71,16 +71,19 @@ impl Member {
 
     /// Rejects seals that all depend on this cluster: they work now, and never again once all nodes have stopped.
     fn require_outside_seal(&self, seals: &Seals, stanzas: &[Stanza]) -> Result<(), NodeError> {
+        // A multi-Region key has the same id in the cluster of another Region.
+        let may_be_own = |seal: &SealConfig| match seal {
+            SealConfig::Peers => true,
+            SealConfig::Kms(kms) => kms.region == self.identity.region,
+            SealConfig::Dev | SealConfig::File { .. } | SealConfig::Shares { .. } | SealConfig::Pkcs11(_) => false,
+        };
         let view = self.node.local();
-        let is_own_key = |(seal, stanza): (&SealConfig, &Stanza)| {
-            // A multi-Region key has the same id in the cluster of another Region.
-            let is_in_region = matches!(seal, SealConfig::Kms(kms) if kms.region == self.identity.region);
-            let header = crypto::parse_blob(&stanza.detail).filter(|_| is_in_region);
+        let has_own_key = |stanza: &Stanza| {
+            let header = crypto::parse_blob(&stanza.detail);
             header.is_some_and(|header| kms::all_keys(&view).any(|(_, key_id)| key_id == header.key_id))
         };
 
-        // `peers` has no stanza.
-        if seals.iter().filter(|seal| **seal != SealConfig::Peers).zip(stanzas).all(is_own_key) {
+        if seals.iter().all(may_be_own) && stanzas.iter().all(has_own_key) {
             let text = "the key of the seal kms is in this cluster, which could never start again: add another seal";
             return Err(NodeError::Refused(text.to_owned()));
         }
