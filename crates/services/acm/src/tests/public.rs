@@ -150,6 +150,16 @@ fn export(test: &TestAcm, arn: &str) {
     test.acm(ACCOUNT, "ExportCertificate", body).expect("exported");
 }
 
+/// Returns the ARN of a certificate that can be revoked and renewed.
+fn issue_and_export(test: &TestAcm, servers: &FakeServers) -> String {
+    let arn = request(test, "DNS");
+    test.pass_millis(1_000);
+    servers.add_record(&described(test, &arn));
+    test.pass_millis(10_000);
+    export(test, &arn);
+    arn
+}
+
 impl FakeServers {
     /// Adds the DNS record that a certificate asks for.
     fn add_record(&self, detail: &Value) {
@@ -170,11 +180,7 @@ impl FakeServers {
 #[test]
 fn a_revocation_fails_while_the_issuer_is_blocked() {
     let (test, servers) = with_acme_issuer();
-    let arn = request(&test, "DNS");
-    test.pass_millis(1_000);
-    servers.add_record(&described(&test, &arn));
-    test.pass_millis(10_000);
-    export(&test, &arn);
+    let arn = issue_and_export(&test, &servers);
 
     *servers.blocked_reason.lock().expect("a lock") = Some("run connect-copy");
     let body = json!({"CertificateArn": arn, "RevocationReason": "KEY_COMPROMISE"});
@@ -190,11 +196,7 @@ fn a_revocation_fails_while_the_issuer_is_blocked() {
 #[test]
 fn a_revocation_that_a_renewal_overtakes_fails_and_can_be_repeated() {
     let (test, servers) = with_acme_issuer();
-    let arn = request(&test, "DNS");
-    test.pass_millis(1_000);
-    servers.add_record(&described(&test, &arn));
-    test.pass_millis(10_000);
-    export(&test, &arn);
+    let arn = issue_and_export(&test, &servers);
     test.pass_millis(1_000);
     test.acm(ACCOUNT, "RenewCertificate", json!({"CertificateArn": arn})).expect("it begins");
 
@@ -222,11 +224,7 @@ fn a_revocation_that_a_renewal_overtakes_fails_and_can_be_repeated() {
 #[test]
 fn a_lagging_node_calls_the_issuer_only_if_the_current_state_allows_it() {
     let (test, servers) = with_acme_issuer();
-    let arn = request(&test, "DNS");
-    test.pass_millis(1_000);
-    servers.add_record(&described(&test, &arn));
-    test.pass_millis(10_000);
-    export(&test, &arn);
+    let arn = issue_and_export(&test, &servers);
 
     test.freeze_local();
     let body = json!({"CertificateArn": arn, "RevocationReason": "KEY_COMPROMISE"});
