@@ -275,6 +275,30 @@ async fn a_key_of_the_cluster_itself_is_not_its_only_seal() -> Result<()> {
     migrate(&cluster, 0, &format!("{own}[[seal]]\nkind = \"file\"\npath = {:?}\n", zone.seal))
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn a_key_at_production_may_be_the_only_seal_of_its_copy() -> Result<()> {
+    const PRODUCTION: usize = 0;
+    const COPY: usize = 1;
+
+    let options = Options { nodes: 1, spares: 1, backups: true, region: "us-east-1", ..Options::default() };
+    let mut cluster = Cluster::start_with(options)?;
+    let production = &cluster.zones()[PRODUCTION];
+    let created = cluster.client_at(PRODUCTION).call("kms", "CreateKey", &json!({})).await?;
+    let key_id = &created["KeyMetadata"]["KeyId"];
+    let seal = kms_section(&production.endpoint, cluster.credentials(), key_id, cluster.directory())?;
+    cluster.operator(PRODUCTION, &["backup", "now"])?;
+
+    configure(&cluster.zones()[COPY].config, &format!("[seal]\nkind = \"file\"\npath = {:?}\n", production.seal))?;
+    cluster.run(COPY)?;
+    cluster.operator(COPY, &["restore", "--copy"])?;
+    cluster.wait_ready(COPY)?;
+
+    migrate(&cluster, COPY, &seal)?;
+    cluster.kill(COPY)?;
+    cluster.run(COPY)?;
+    cluster.wait_ready(COPY)
+}
+
 /// Returns the section of a seal with a key of the KMS at `url`. Writes the access key into `directory`.
 fn kms_section(url: &str, (id, secret): (&str, &str), key_id: &Value, directory: &Path) -> Result<String> {
     let credentials = directory.join("credentials");

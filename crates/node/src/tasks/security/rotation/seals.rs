@@ -71,6 +71,11 @@ impl Member {
 
     /// Rejects seals that all depend on this cluster: they work now, and never again once all nodes have stopped.
     fn require_outside_seal(&self, seals: &Seals, stanzas: &[Stanza]) -> Result<(), NodeError> {
+        // A copy has production's keys, so a key of its own may well be used at production's KMS.
+        if self.is_isolated() {
+            return Ok(());
+        }
+
         // A multi-Region key has the same id in the cluster of another Region.
         let may_be_own = |seal: &SealConfig| match seal {
             SealConfig::Peers => true,
