@@ -69,6 +69,15 @@ impl Call {
         inner
     }
 
+    /// The same call, with one proposal id for each version of its resource. For an inner call whose request depends on that version.
+    #[must_use]
+    pub fn about_version(mut self, version: u64) -> Self {
+        for (id_byte, version_byte) in self.attempt.id.0.iter_mut().zip(version.to_be_bytes()) {
+            *id_byte ^= version_byte;
+        }
+        self
+    }
+
     /// A call that `service` (such as `acm`) makes for an account, without a user.
     pub fn by_service(service: &str, region: &Region, account: AccountId, received_at: Timestamp) -> Self {
         let principal = format!("{service}.amazonaws.com");

@@ -104,7 +104,10 @@ impl Acm {
             certificate_serial: serial,
             revocation_reason: Some(reason.unwrap_or(proto::acmpca::v1::RevocationReason::AwsUnspecified).into()),
         };
-        match service.revoke_certificate(&call.through("acm", 0), request).await {
+
+        // A retry after a renewal is about another certificate, and must not get the stored outcome for the previous one.
+        let call = call.through("acm", 0).about_version(record.issued_at);
+        match service.revoke_certificate(&call, request).await {
             Err(fault) if fault.code != "RequestAlreadyProcessedException" => Err(AcmError::Elsewhere(fault)),
             _ => Ok(()),
         }

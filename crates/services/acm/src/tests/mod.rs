@@ -3,6 +3,7 @@
 mod importing;
 mod kit;
 mod listings;
+mod private;
 mod public;
 
 pub(crate) use kit::{ACCOUNT, Issuer, OTHER_ACCOUNT, TestAcm};
