@@ -3,6 +3,7 @@
 mod disasters;
 mod libraries;
 mod macs;
+mod own_key;
 
 use crate::failover::all_nodes_hold;
 use crate::theft::{steal, unready_reason};
@@ -260,43 +261,6 @@ async fn a_seal_that_cannot_decrypt_is_rejected_before_it_has_the_only_copy_of_a
     let mut empty = Cluster::prepare(&Options { nodes: 1, seals: Some(encrypts_only), ..Options::default() })?;
     empty.run(0)?;
     rejection(&empty, 0, &["init", "--account", tests::ACCOUNT], words)
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_key_of_the_cluster_itself_is_not_its_only_seal() -> Result<()> {
-    let cluster = Cluster::start_with(Options { nodes: 1, region: "us-east-1", ..Options::default() })?;
-    let zone = &cluster.zones()[0];
-    let created = cluster.client(0).call("kms", "CreateKey", &json!({})).await?;
-    let key_id = &created["KeyMetadata"]["KeyId"];
-    let own = kms_section(&zone.endpoint, cluster.credentials(), key_id, cluster.directory())?;
-
-    configure(&zone.config, &format!("{own}[[seal]]\nkind = \"peers\"\n"))?;
-    rejection(&cluster, 0, &["seal", "migrate", "--config", &zone.config.display().to_string()], "is in this cluster")?;
-    migrate(&cluster, 0, &format!("{own}[[seal]]\nkind = \"file\"\npath = {:?}\n", zone.seal))
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_key_at_production_may_be_the_only_seal_of_its_copy() -> Result<()> {
-    const PRODUCTION: usize = 0;
-    const COPY: usize = 1;
-
-    let options = Options { nodes: 1, spares: 1, backups: true, region: "us-east-1", ..Options::default() };
-    let mut cluster = Cluster::start_with(options)?;
-    let production = &cluster.zones()[PRODUCTION];
-    let created = cluster.client_at(PRODUCTION).call("kms", "CreateKey", &json!({})).await?;
-    let key_id = &created["KeyMetadata"]["KeyId"];
-    let seal = kms_section(&production.endpoint, cluster.credentials(), key_id, cluster.directory())?;
-    cluster.operator(PRODUCTION, &["backup", "now"])?;
-
-    configure(&cluster.zones()[COPY].config, &format!("[seal]\nkind = \"file\"\npath = {:?}\n", production.seal))?;
-    cluster.run(COPY)?;
-    cluster.operator(COPY, &["restore", "--copy"])?;
-    cluster.wait_ready(COPY)?;
-
-    migrate(&cluster, COPY, &seal)?;
-    cluster.kill(COPY)?;
-    cluster.run(COPY)?;
-    cluster.wait_ready(COPY)
 }
 
 /// Returns the section of a seal with a key of the KMS at `url`. Writes the access key into `directory`.

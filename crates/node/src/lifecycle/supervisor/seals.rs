@@ -58,11 +58,12 @@ impl Supervisor {
             }
         }
 
+        let warnings = member.iter().flat_map(|member| [member.missing_mac(), member.self_seal_warning()]);
         ListSealsResponse {
             seals: standing,
             is_open: member.is_some(),
             reason: self.start_failure().map(|failure| failure.reason()).unwrap_or_default(),
-            warnings: Vec::from_iter(member.and_then(|member| member.missing_mac())),
+            warnings: warnings.flatten().collect(),
             lacks_required_mac: member.is_some_and(|member| member.missing_required_mac().is_some()),
         }
     }

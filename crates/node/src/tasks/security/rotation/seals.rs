@@ -11,6 +11,7 @@ use crate::base::problems::Problem;
 use crate::state::keys::identity::Identity;
 use crate::state::keys::seal::{self, ticket};
 use crate::state::member::Member;
+use crate::state::peers::records;
 use crate::state::root_keys;
 use crate::{Config, DataDirectory, NodeError};
 use crypto::{KeyringStatus, RootKey, Stanza};
@@ -19,6 +20,9 @@ use std::path::Path;
 use std::sync::{Arc, PoisonError};
 use tokio::sync::MutexGuard;
 use tokio::time::Instant;
+
+const SEALS_ITSELF: &str =
+    "the key of the seal kms is in this cluster, which cannot unseal itself after a full stop: add another seal";
 
 impl Member {
     /// The seals that unseal this node.
@@ -48,7 +52,9 @@ impl Member {
         let next_root = RootKey::generate();
         let mut interim_stanzas = seal::wrap_all(&config.seal, &self.data_dir, &current_root).await?;
         let next_stanzas = seal::wrap_all(&config.seal, &self.data_dir, &next_root).await?;
-        self.require_outside_seal(&config.seal, &next_stanzas)?;
+        if self.would_seal_itself(&config.seal, &next_stanzas) {
+            return Err(NodeError::Refused(SEALS_ITSELF.to_owned()));
+        }
         interim_stanzas.extend(self.seal.stanzas());
 
         for (root, stanzas) in [(current_root, interim_stanzas), (next_root, next_stanzas)] {
@@ -69,11 +75,19 @@ impl Member {
         Ok(MigrateSealsResponse { kinds })
     }
 
-    /// Rejects seals that all depend on this cluster: they work now, and never again once all nodes have stopped.
-    fn require_outside_seal(&self, seals: &Seals, stanzas: &[Stanza]) -> Result<(), NodeError> {
-        // A copy has production's keys, so a key of its own may well be used at production's KMS.
-        if self.is_isolated() {
-            return Ok(());
+    /// Returns a warning if the node's seals need its own cluster. A join cannot tell, because the node has no tables yet.
+    pub(crate) fn self_seal_warning(&self) -> Option<String> {
+        self.would_seal_itself(&self.seals(), &self.seal.stanzas()).then(|| SEALS_ITSELF.to_owned())
+    }
+
+    /// True if all seals depend on this cluster: they work now, and never again once all voters have such seals and stop.
+    fn would_seal_itself(&self, seals: &Seals, stanzas: &[Stanza]) -> bool {
+        let view = self.node.local();
+
+        // The cluster starts without its read replicas. A copy has production's keys, and may use one at production's KMS.
+        let is_read_replica = records::node(&view, self.identity.node).is_some_and(|node| node.read_replica);
+        if is_read_replica || self.is_isolated() {
+            return false;
         }
 
         // A multi-Region key has the same id in the cluster of another Region.
@@ -82,17 +96,11 @@ impl Member {
             SealConfig::Kms(kms) => kms.region == self.identity.region,
             SealConfig::Dev | SealConfig::File { .. } | SealConfig::Shares { .. } | SealConfig::Pkcs11(_) => false,
         };
-        let view = self.node.local();
         let has_own_key = |stanza: &Stanza| {
             let header = crypto::parse_blob(&stanza.detail);
             header.is_some_and(|header| kms::all_keys(&view).any(|(_, key_id)| key_id == header.key_id))
         };
-
-        if seals.iter().all(may_be_own) && stanzas.iter().all(has_own_key) {
-            let text = "the key of the seal kms is in this cluster, which could never start again: add another seal";
-            return Err(NodeError::Refused(text.to_owned()));
-        }
-        Ok(())
+        seals.iter().all(may_be_own) && stanzas.iter().all(has_own_key)
     }
 
     fn write_all_files(&self, identity: &mut Identity, root: RootKey, stanzas: &[Stanza]) -> Result<(), NodeError> {

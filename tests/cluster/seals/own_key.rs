@@ -1,0 +1,82 @@
+//! Seals with a KMS key that the cluster itself has.
+
+use super::{configure, kms_section, migrate, rejection};
+use anyhow::{Result, ensure};
+use serde_json::json;
+use tests::{Cluster, Options};
+
+const FIRST: usize = 0;
+const SECOND: usize = 1;
+const SEALS_ITSELF: &str = "is in this cluster";
+
+/// Starts one node, with a spare. Returns the section of a seal with a new key at that node.
+async fn start_with_key() -> Result<(Cluster, String)> {
+    let options = Options { nodes: 1, spares: 1, backups: true, region: "us-east-1", ..Options::default() };
+    let cluster = Cluster::start_with(options)?;
+    let created = cluster.client_at(FIRST).call("kms", "CreateKey", &json!({})).await?;
+    let key_id = &created["KeyMetadata"]["KeyId"];
+    let seal = kms_section(&cluster.zones()[FIRST].endpoint, cluster.credentials(), key_id, cluster.directory())?;
+    Ok((cluster, seal))
+}
+
+fn is_warned(cluster: &Cluster, number: usize) -> Result<bool> {
+    Ok(cluster.operator(number, &["seal", "status"])?["warnings"].to_string().contains(SEALS_ITSELF))
+}
+
+/// Makes `seal` the only one of the second node, which must then start with it.
+fn migrate_and_restart(cluster: &mut Cluster, seal: &str) -> Result<()> {
+    migrate(cluster, SECOND, seal)?;
+    cluster.kill(SECOND)?;
+    cluster.run(SECOND)?;
+    cluster.wait_ready(SECOND)?;
+    ensure!(!is_warned(cluster, SECOND)?);
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_voter_migrates_to_it_only_with_another_seal() -> Result<()> {
+    let (cluster, seal) = start_with_key().await?;
+    let zone = &cluster.zones()[FIRST];
+
+    configure(&zone.config, &format!("{seal}[[seal]]\nkind = \"peers\"\n"))?;
+    rejection(&cluster, FIRST, &["seal", "migrate", "--config", &zone.config.display().to_string()], SEALS_ITSELF)?;
+
+    migrate(&cluster, FIRST, &format!("{seal}[[seal]]\nkind = \"file\"\npath = {:?}\n", zone.seal))?;
+    ensure!(!is_warned(&cluster, FIRST)?);
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_voter_that_joins_with_no_other_seal_is_warned() -> Result<()> {
+    let (mut cluster, seal) = start_with_key().await?;
+
+    configure(&cluster.zones()[SECOND].config, &seal)?;
+    cluster.run(SECOND)?;
+    cluster.join(SECOND, FIRST)?;
+    cluster.wait_ready(SECOND)?;
+
+    ensure!(is_warned(&cluster, SECOND)?);
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_read_replica_needs_no_other_seal() -> Result<()> {
+    let (mut cluster, seal) = start_with_key().await?;
+    assert_eq!(cluster.add_read_replica()?, SECOND);
+
+    migrate_and_restart(&mut cluster, &seal)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_copy_may_have_only_the_key_at_production() -> Result<()> {
+    let (mut cluster, seal) = start_with_key().await?;
+    cluster.operator(FIRST, &["backup", "now"])?;
+
+    let seal_of_backup = format!("[seal]\nkind = \"file\"\npath = {:?}\n", cluster.zones()[FIRST].seal);
+    configure(&cluster.zones()[SECOND].config, &seal_of_backup)?;
+    cluster.run(SECOND)?;
+    cluster.operator(SECOND, &["restore", "--copy"])?;
+    cluster.wait_ready(SECOND)?;
+
+    migrate_and_restart(&mut cluster, &seal)
+}
