@@ -35,8 +35,9 @@ enum ClusterShape {
 impl Step {
     fn cluster_shape(self) -> ClusterShape {
         match self {
-            Step::Begin | Step::Restore | Step::Join(_) | Step::Admit | Step::Remove => ClusterShape::Spares,
-            Step::Replace | Step::Recover | Step::Promote | Step::Fence => ClusterShape::Pairs,
+            Step::Begin | Step::Restore | Step::Join(_) | Step::Admit => ClusterShape::Spares,
+            // A removal demotes the node first only if the number of voters is even, so no other join may precede it.
+            Step::Remove | Step::Replace | Step::Recover | Step::Promote | Step::Fence => ClusterShape::Pairs,
             Step::Rebuild => ClusterShape::Numbered,
             Step::Deliver | Step::Replicate => ClusterShape::Configured,
             _ => ClusterShape::Three,
