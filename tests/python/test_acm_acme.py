@@ -228,3 +228,14 @@ def test_requests_are_refused_with_the_errors_of_rfc_8555(wire, endpoint, role, 
     request = client.sign(new_order, order)
     (_, first, _), (status, again, _) = (acme_client.send("POST", new_order, request) for _ in range(2))
     assert status == 400 or first["Location"] == again["Location"], "a repeated request makes no second order"
+
+
+def test_a_request_with_the_nonce_of_another_never_gets_its_outcome(wire, endpoint, role):
+    client = client_of(wire, endpoint, bind(wire, endpoint, role))
+    nonce = acme_client.send("HEAD", client.directory["newNonce"])[1]["Replay-Nonce"]
+    assert client.post(client.account, {"contact": ["mailto:c@d.example"]}, nonce=nonce)[0] == 200
+
+    status, _, account = client.post(client.account, {"status": "deactivated"}, nonce=nonce)
+
+    assert (status, account["status"]) == (200, "deactivated")
+    assert problem(client.post(client.account)[2]) == "unauthorized"

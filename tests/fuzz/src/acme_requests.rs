@@ -203,8 +203,8 @@ impl Backend for FixedBackend {
         Ok("1".to_owned())
     }
 
-    fn open_nonce(&self, nonce: &str) -> Result<RequestId, Problem> {
-        if nonce == "1" { Ok([1; 16]) } else { Err(Problem::new(Kind::BadNonce, "used")) }
+    fn check_nonce(&self, nonce: &str) -> Result<(), Problem> {
+        if nonce == "1" { Ok(()) } else { Err(Problem::new(Kind::BadNonce, "used")) }
     }
 
     async fn endpoint(&self, id: &str) -> Result<Option<Endpoint>, Problem> {

@@ -4,7 +4,7 @@ use crate::{Account, AccountKey, ChallengeKind, Identifier, Order, Problem, Sign
 use async_trait::async_trait;
 use crypto::Secret;
 
-/// Names a request, so that its change takes place once. It comes from the request's nonce.
+/// Names a request, so that its change takes place once. Only a replay of the request has the same one.
 pub type RequestId = [u8; 16];
 
 /// An ACME server of a customer.
@@ -61,11 +61,11 @@ pub trait Backend: Send + Sync + 'static {
     /// [`crate::Kind::Unavailable`]
     fn new_nonce(&self) -> Result<String, Problem>;
 
-    /// Verifies a nonce, and returns the request id that it stands for.
+    /// Verifies a nonce.
     ///
     /// # Errors
     /// [`crate::Kind::BadNonce`]
-    fn open_nonce(&self, nonce: &str) -> Result<RequestId, Problem>;
+    fn check_nonce(&self, nonce: &str) -> Result<(), Problem>;
 
     /// The endpoint; `None` if there is none that serves.
     async fn endpoint(&self, id: &str) -> Result<Option<Endpoint>, Problem>;

@@ -2,7 +2,7 @@
 
 use crate::limits::CAUSE_CHARS_MAX;
 use crate::problem::ALGORITHMS;
-use crate::{AccountKey, Kind, Problem};
+use crate::{AccountKey, Kind, Problem, RequestId};
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde::Deserialize;
@@ -66,6 +66,12 @@ impl Jws {
         let content = decode(&payload)?;
         let signature = decode(&signature)?;
         Ok(Self { header, payload: content, signed: [protected, payload].join("."), signature })
+    }
+
+    /// Names the request by all that was signed, including its nonce and URL. The signature is left out, because anybody can
+    /// derive a second one from one of ECDSA.
+    pub fn request_id(&self) -> RequestId {
+        *crypto::sha256(self.signed.as_bytes()).first_chunk().expect("a hash has 32 bytes")
     }
 
     /// The public key embedded in the header (`jwk`).

@@ -163,7 +163,8 @@ impl<'a> SignedRequest<'a> {
             return Err(Problem::new(Kind::Unauthorized, "The request was signed for another URL."));
         }
 
-        let request = backend.open_nonce(jws.header.nonce.as_deref().unwrap_or_default())?;
+        backend.check_nonce(jws.header.nonce.as_deref().unwrap_or_default())?;
+        let request = jws.request_id();
         Ok(Self { backend, endpoint, urls, jws, request })
     }
 

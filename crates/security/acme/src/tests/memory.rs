@@ -79,10 +79,9 @@ impl Backend for Memory {
         Ok(nonce.to_string())
     }
 
-    fn open_nonce(&self, nonce: &str) -> Result<RequestId, Problem> {
-        let read = nonce.parse().ok().filter(|nonce| self.state().nonces.remove(nonce));
-        let nonce: u64 = read.ok_or_else(|| Problem::new(Kind::BadNonce, "used"))?;
-        Ok(u128::from(nonce).to_be_bytes())
+    fn check_nonce(&self, nonce: &str) -> Result<(), Problem> {
+        let is_fresh = nonce.parse().is_ok_and(|nonce: u64| self.state().nonces.remove(&nonce));
+        if is_fresh { Ok(()) } else { Err(Problem::new(Kind::BadNonce, "used")) }
     }
 
     async fn endpoint(&self, id: &str) -> Result<Option<Endpoint>, Problem> {

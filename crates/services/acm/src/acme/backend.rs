@@ -13,7 +13,6 @@ use acme::{
     Endpoint, FORMAT, Identifier, Kind, ORDER_MILLIS, Order, Problem, RequestId, SigningRequest,
 };
 use async_trait::async_trait;
-use crypto::sha256;
 use operation::{Fault, ServiceError as _};
 use state_machine::{AccessVersion, Clock, ProposeError, Timestamp, View, access_version, cluster};
 use std::sync::Arc;
@@ -118,12 +117,7 @@ impl AcmeBackend {
             Ok(record)
         };
 
-        let changed = order_of(self.put(request, step, &place, decide).await?)?;
-        // If a nonce is reused, the log returns the outcome of the first request.
-        if changed.order_id != order.order_id {
-            return Err(Problem::new(Kind::BadNonce, "The nonce was used before."));
-        }
-        Ok(changed)
+        order_of(self.put(request, step, &place, decide).await?)
     }
 }
 
@@ -156,7 +150,7 @@ impl Backend for AcmeBackend {
         self.acm.host.vault.seal_token(&NONCE_SCOPE, &now).map_err(unavailable)
     }
 
-    fn open_nonce(&self, nonce: &str) -> Result<RequestId, Problem> {
+    fn check_nonce(&self, nonce: &str) -> Result<(), Problem> {
         let bad = || Problem::new(Kind::BadNonce, "The nonce is too old, or not one of this server.");
         let plaintext = self.acm.host.vault.open_token(&NONCE_SCOPE, nonce).map_err(|_| bad())?;
         let created_at = u64::from_be_bytes(plaintext.try_into().map_err(|_| bad())?);
@@ -164,8 +158,8 @@ impl Backend for AcmeBackend {
         if age > NONCE_MILLIS {
             return Err(bad());
         }
-        // The request id comes from the nonce, so the log deduplicates a replayed request.
-        Ok(*sha256(nonce.as_bytes()).first_chunk().expect("a hash has 32 bytes"))
+        // A used nonce passes: the log deduplicates a replayed request by its id.
+        Ok(())
     }
 
     async fn endpoint(&self, id: &str) -> Result<Option<Endpoint>, Problem> {
