@@ -24,7 +24,13 @@ pub(crate) async fn run(
         follow::check_unused(&call.region, &call.caller.account, &found.record, call.time(view))?;
         Ok::<_, AcmError>(found)
     };
-    let Permitted { record, arn, permit } = find(&*acm.host.read().await?)?;
+    let view = acm.host.read().await?;
+    let Permitted { record, arn, permit } = find(&*view)?;
+    // An earlier attempt has committed, and yet the certificate is issued: a renewal overtook it.
+    if call.has_taken_effect(&*view) {
+        return Err(renewed_meanwhile());
+    }
+    drop(view);
 
     // The issuer comes first: if the proposal fails, a retry still finds the certificate issued, and repeats both steps.
     acm.revoke_at_authority(&call, &record, reason).await?;
@@ -39,10 +45,14 @@ pub(crate) async fn run(
     // The command succeeds without an effect after a renewal, as it does in the logs of earlier releases.
     let current = tables::certificate(&*acm.host.read().await?, &call.caller.account, &record.id);
     if current.is_some_and(|current| current.is_issued()) {
-        let text = "The certificate was renewed meanwhile. The previous one is revoked, and the new one is not.";
-        return Err(AcmError::Conflict(text.to_owned()));
+        return Err(renewed_meanwhile());
     }
     Ok(RevokeCertificateResponse { certificate_arn: Some(arn.to_string()) })
+}
+
+fn renewed_meanwhile() -> AcmError {
+    let text = "The certificate was renewed meanwhile. The previous one is revoked, and the new one is not.";
+    AcmError::Conflict(text.to_owned())
 }
 
 fn check(record: &CertificateRecord) -> Result<(), AcmError> {
