@@ -47,14 +47,16 @@ async fn a_voter_migrates_to_it_only_with_another_seal() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_voter_that_joins_with_no_other_seal_is_warned() -> Result<()> {
+async fn a_voter_that_joins_with_no_other_seal_is_warned_and_can_migrate() -> Result<()> {
     let (mut cluster, seal) = start_with_key().await?;
 
     configure(&cluster.zones()[SECOND].config, &seal)?;
     cluster.run(SECOND)?;
     cluster.join(SECOND, FIRST)?;
     cluster.wait_ready(SECOND)?;
+    ensure!(is_warned(&cluster, SECOND)?);
 
+    migrate(&cluster, SECOND, &seal)?;
     ensure!(is_warned(&cluster, SECOND)?);
     Ok(())
 }
@@ -77,6 +79,12 @@ async fn a_copy_may_have_only_the_key_at_production() -> Result<()> {
     cluster.run(SECOND)?;
     cluster.operator(SECOND, &["restore", "--copy"])?;
     cluster.wait_ready(SECOND)?;
+    migrate_and_restart(&mut cluster, &seal)?;
 
-    migrate_and_restart(&mut cluster, &seal)
+    cluster.operator(SECOND, &["connect-copy", "--yes"])?;
+    migrate(&cluster, SECOND, &seal)?;
+
+    let [production, copy] = [FIRST, SECOND].map(|number| &cluster.zones()[number]);
+    configure(&copy.config, &seal.replace(&production.endpoint, &copy.endpoint))?;
+    rejection(&cluster, SECOND, &["seal", "migrate", "--config", &copy.config.display().to_string()], SEALS_ITSELF)
 }

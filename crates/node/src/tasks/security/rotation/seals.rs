@@ -52,7 +52,8 @@ impl Member {
         let next_root = RootKey::generate();
         let mut interim_stanzas = seal::wrap_all(&config.seal, &self.data_dir, &current_root).await?;
         let next_stanzas = seal::wrap_all(&config.seal, &self.data_dir, &next_root).await?;
-        if self.would_seal_itself(&config.seal, &next_stanzas) {
+        // With unchanged seals the node loses nothing, and `seal status` goes on warning.
+        if config.seal != self.seals() && self.would_seal_itself(&config.seal, &next_stanzas) {
             return Err(NodeError::Refused(SEALS_ITSELF.to_owned()));
         }
         interim_stanzas.extend(self.seal.stanzas());
