@@ -17,10 +17,6 @@ use rustls::pki_types::CertificateDer;
 use state_machine::{Region, Replica, Timestamp, View};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-/// The headers with which a certificate's holder chooses among its roles.
-pub(super) const ROLE_HEADER: &str = "lockstep-role-arn";
-pub(super) const PROFILE_HEADER: &str = "lockstep-profile-arn";
-
 /// The certificates that the client of a connection has presented.
 #[derive(Debug)]
 pub(crate) struct ClientChain {
@@ -105,8 +101,8 @@ pub(super) async fn verify(
     let certificates = services.certificates.as_ref().ok_or(AuthError::Missing)?;
     let presented = Presented {
         chain: chain.der.clone(),
-        role: header_lossy(raw, ROLE_HEADER),
-        profile: header_lossy(raw, PROFILE_HEADER),
+        role: header_lossy(raw, "lockstep-role-arn"),
+        profile: header_lossy(raw, "lockstep-profile-arn"),
         source_ip: raw.peer.ip,
         endpoint: raw.peer.endpoint.clone().filter(|_| !faults::planted(faults::Bug::ForgetEndpoint)),
         user_agent: header_lossy(raw, "user-agent").unwrap_or_default(),

@@ -1,7 +1,6 @@
 //! The id of the change that a call may propose. It is the same for every attempt of an SDK at one call, so a retry on
 //! another node does not change anything twice.
 
-use super::certificate::{PROFILE_HEADER, ROLE_HEADER};
 use super::precondition::IF_MATCH;
 use crate::failure::Failure;
 use crate::limits;
@@ -15,8 +14,8 @@ use state_machine::{Attempt, RequestId};
 static INVOCATION_IDS: [HeaderName; 2] =
     [HeaderName::from_static("amz-sdk-invocation-id"), HeaderName::from_static("aws-sdk-invocation-id")];
 
-/// Derives the id from the access key, the operation, the SDK's invocation id, the body, the condition, the role of a
-/// certificate, and the path and the query string if members can be there. The id is random if the SDK sends no invocation id.
+/// Derives the id from the access key, the operation, the SDK's invocation id, the body, the condition, and the path and the query string
+/// if members can be there. The id is random if the SDK sends no invocation id.
 pub(super) fn attempt(access_key_id: &str, raw: &RawRequest, service: &str, operation: &str) -> Attempt {
     let Some(invocation) = invocation(raw) else {
         // Mix in the time, because a virtual machine that resumes from a snapshot repeats its random numbers.
@@ -29,11 +28,7 @@ pub(super) fn attempt(access_key_id: &str, raw: &RawRequest, service: &str, oper
         [access_key_id.as_bytes(), service.as_bytes(), operation.as_bytes(), invocation.as_bytes(), raw.message_hash()];
     let uri = raw.head.uri.path_and_query().filter(|_| matches!(raw.form, Form::Rest | Form::Query(_)));
     let condition = raw.head.headers.get(&IF_MATCH).map(http::HeaderValue::as_bytes);
-    // A certificate has one access key id for all its roles, in any account.
-    let named = |name: &'static str| Some([name.as_bytes(), raw.head.headers.get(name)?.as_bytes()]);
-    let role = [ROLE_HEADER, PROFILE_HEADER].into_iter().filter_map(named).flatten();
-
-    for part in parts.into_iter().chain(uri.map(|uri| uri.as_str().as_bytes())).chain(condition).chain(role) {
+    for part in parts.into_iter().chain(uri.map(|uri| uri.as_str().as_bytes())).chain(condition) {
         // Each part follows its length, so that two different lists of parts never give the same bytes.
         hash_input.extend_from_slice(&u64::try_from(part.len()).expect("a length fits 64 bits").to_be_bytes());
         hash_input.extend_from_slice(part);

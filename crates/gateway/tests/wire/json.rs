@@ -397,15 +397,6 @@ async fn attempts_of_one_call_propose_under_one_id() {
     assert_ne!(id(None, "{}").await, id(None, "{}").await, "nothing says that these are one call");
     assert_ne!(id(Some(""), "{}").await, id(Some(""), "{}").await, "an empty id says nothing");
 
-    for header in ["lockstep-role-arn", "lockstep-profile-arn"] {
-        let for_role = async |arn: &str| {
-            let request = world.json("TrentService.CreateKey", "{}").header("amz-sdk-invocation-id", "a");
-            world.send(request.header(header, arn)).await.body
-        };
-        assert_eq!(for_role("first").await, for_role("first").await, "the same {header}");
-        assert_ne!(for_role("first").await, for_role("second").await, "another {header}");
-    }
-
     let of_php = async || {
         let request = world.json("TrentService.CreateKey", "{}").header("aws-sdk-invocation-id", "c");
         world.send(request).await.body
