@@ -7,11 +7,12 @@ use tests::{Cluster, Options};
 
 const FIRST: usize = 0;
 const SECOND: usize = 1;
+const THIRD: usize = 2;
 const SEALS_ITSELF: &str = "is in this cluster";
 
-/// Starts one node, with a spare. Returns the section of a seal with a new key at that node.
+/// Starts one node, with two spares. Returns the section of a seal with a new key at that node.
 async fn start_with_key() -> Result<(Cluster, String)> {
-    let options = Options { nodes: 1, spares: 1, backups: true, region: "us-east-1", ..Options::default() };
+    let options = Options { nodes: 1, spares: 2, backups: true, region: "us-east-1", ..Options::default() };
     let cluster = Cluster::start_with(options)?;
     let created = cluster.client_at(FIRST).call("kms", "CreateKey", &json!({})).await?;
     let key_id = &created["KeyMetadata"]["KeyId"];
@@ -44,6 +45,27 @@ async fn a_voter_migrates_to_it_only_with_another_seal() -> Result<()> {
     migrate(&cluster, FIRST, &format!("{seal}[[seal]]\nkind = \"file\"\npath = {:?}\n", zone.seal))?;
     ensure!(!is_warned(&cluster, FIRST)?);
     Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_voter_that_restarts_without_its_other_seal_cannot_migrate() -> Result<()> {
+    let (mut cluster, seal) = start_with_key().await?;
+    let zone = &cluster.zones()[SECOND];
+    let (config, file) = (zone.config.clone(), zone.seal.clone());
+
+    // Three voters, so that the cluster's KMS serves while one is down.
+    for number in [SECOND, THIRD] {
+        cluster.run(number)?;
+        cluster.join(number, FIRST)?;
+        cluster.wait_ready(number)?;
+    }
+    migrate(&cluster, SECOND, &format!("{seal}[[seal]]\nkind = \"file\"\npath = {file:?}\n"))?;
+
+    cluster.kill(SECOND)?;
+    configure(&config, &seal)?;
+    cluster.run(SECOND)?;
+    cluster.wait_ready(SECOND)?;
+    rejection(&cluster, SECOND, &["seal", "migrate", "--config", &config.display().to_string()], SEALS_ITSELF)
 }
 
 #[tokio::test(flavor = "multi_thread")]

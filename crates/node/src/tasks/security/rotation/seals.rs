@@ -52,8 +52,10 @@ impl Member {
         let next_root = RootKey::generate();
         let mut interim_stanzas = seal::wrap_all(&config.seal, &self.data_dir, &current_root).await?;
         let next_stanzas = seal::wrap_all(&config.seal, &self.data_dir, &next_root).await?;
-        // With unchanged seals the node loses nothing, and `seal status` goes on warning.
-        if config.seal != self.seals() && self.would_seal_itself(&config.seal, &next_stanzas) {
+        // A node that already seals itself loses nothing by keeping its seals. The stanzas decide that: a seal that has
+        // left the configuration still has one, and can be put back until a migration.
+        let loses_nothing = config.seal == self.seals() && self.self_seal_warning().is_some();
+        if !loses_nothing && self.would_seal_itself(&config.seal, &next_stanzas) {
             return Err(NodeError::Refused(SEALS_ITSELF.to_owned()));
         }
         interim_stanzas.extend(self.seal.stanzas());
