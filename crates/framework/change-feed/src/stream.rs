@@ -8,7 +8,7 @@ use crate::heartbeats::Checkpoint;
 use crate::index::StreamId;
 use crate::schedule::ConnectionId;
 use crate::subscribers::{End, Interest};
-use access::{AuthError, Caller, CallerKind};
+use access::{AuthError, Caller, CallerKind, Rights};
 use faults::Bug;
 use operation::watch::{Progress, Subscription, Watcher, can_resume, last_position};
 use operation::{Call, Fault};
@@ -42,7 +42,9 @@ impl ChangeStream {
         let account = call.caller.account.clone();
         if faults::planted(Bug::StreamKeepsPermission) {
             let partition = Partition::of(&call.region);
-            call.caller = Caller::root(CallerKind::Root, account.clone(), &partition, account.as_str());
+            let root = Caller::root(CallerKind::Root, account.clone(), &partition, account.as_str());
+            // No such access key exists, so the caller has to carry its rights.
+            call.caller = Arc::new(Caller { carried: Some(Rights::of_root()), ..Arc::unwrap_or_clone(root) });
         }
 
         let interest = Arc::new(Interest { service, account, connection, topics, wake: Notify::new() });

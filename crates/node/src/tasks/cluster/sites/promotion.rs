@@ -153,7 +153,9 @@ impl Member {
         let nodes = records::nodes(&self.node.local());
         let standby_nodes = roles::standby(&nodes).count();
         let log_ends: Vec<LogEnd> = plan.nodes.iter().map(|node| node.log_end.unwrap_or_default().into()).collect();
-        if !plan.obstacles.is_empty() || !may_found(&log_end, &log_ends, standby_nodes) {
+        let is_eligible =
+            may_found(&log_end, &log_ends, standby_nodes) || faults::planted(faults::Bug::PromoteAskedNode);
+        if !plan.obstacles.is_empty() || !is_eligible {
             return Err(PromotionError::PlanOutdated.into());
         }
 
