@@ -8,16 +8,33 @@ use tests::{Cluster, Options};
 const FIRST: usize = 0;
 const SECOND: usize = 1;
 const THIRD: usize = 2;
+const FOURTH: usize = 3;
 const SEALS_ITSELF: &str = "is in this cluster";
 
-/// Starts one node, with two spares. Returns the section of a seal with a new key at that node.
+/// Starts one node, with three spares. Returns the section of a seal with a new key at that node.
 async fn start_with_key() -> Result<(Cluster, String)> {
-    let options = Options { nodes: 1, spares: 2, backups: true, region: "us-east-1", ..Options::default() };
+    let options = Options { nodes: 1, spares: 3, backups: true, region: "us-east-1", ..Options::default() };
     let cluster = Cluster::start_with(options)?;
-    let created = cluster.client_at(FIRST).call("kms", "CreateKey", &json!({})).await?;
-    let key_id = &created["KeyMetadata"]["KeyId"];
-    let seal = kms_section(&cluster.zones()[FIRST].endpoint, cluster.credentials(), key_id, cluster.directory())?;
+    let seal = seal_with_new_key(&cluster, FIRST).await?;
     Ok((cluster, seal))
+}
+
+async fn seal_with_new_key(cluster: &Cluster, number: usize) -> Result<String> {
+    let created = cluster.client_at(number).call("kms", "CreateKey", &json!({})).await?;
+    let key_id = &created["KeyMetadata"]["KeyId"];
+    kms_section(&cluster.zones()[number].endpoint, cluster.credentials(), key_id, cluster.directory())
+}
+
+/// Makes the second node an isolated copy of the first.
+fn restore_copy(cluster: &mut Cluster) -> Result<()> {
+    cluster.operator(FIRST, &["backup", "now"])?;
+
+    let seal_of_backup = format!("[seal]\nkind = \"file\"\npath = {:?}\n", cluster.zones()[FIRST].seal);
+    configure(&cluster.zones()[SECOND].config, &seal_of_backup)?;
+    cluster.run(SECOND)?;
+    cluster.operator(SECOND, &["restore", "--copy"])?;
+    cluster.wait_ready(SECOND)?;
+    Ok(())
 }
 
 fn is_warned(cluster: &Cluster, number: usize) -> Result<bool> {
@@ -94,13 +111,7 @@ async fn a_read_replica_needs_no_other_seal() -> Result<()> {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_copy_may_have_only_the_key_at_production() -> Result<()> {
     let (mut cluster, seal) = start_with_key().await?;
-    cluster.operator(FIRST, &["backup", "now"])?;
-
-    let seal_of_backup = format!("[seal]\nkind = \"file\"\npath = {:?}\n", cluster.zones()[FIRST].seal);
-    configure(&cluster.zones()[SECOND].config, &seal_of_backup)?;
-    cluster.run(SECOND)?;
-    cluster.operator(SECOND, &["restore", "--copy"])?;
-    cluster.wait_ready(SECOND)?;
+    restore_copy(&mut cluster)?;
     migrate_and_restart(&mut cluster, &seal)?;
 
     cluster.operator(SECOND, &["connect-copy", "--yes"])?;
@@ -109,4 +120,26 @@ async fn a_copy_may_have_only_the_key_at_production() -> Result<()> {
     let [production, copy] = [FIRST, SECOND].map(|number| &cluster.zones()[number]);
     configure(&copy.config, &seal.replace(&production.endpoint, &copy.endpoint))?;
     rejection(&cluster, SECOND, &["seal", "migrate", "--config", &copy.config.display().to_string()], SEALS_ITSELF)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_copy_that_restarts_with_a_key_of_its_own_cannot_migrate() -> Result<()> {
+    let (mut cluster, at_production) = start_with_key().await?;
+    let peers = "[[seal]]\nkind = \"peers\"\n";
+    restore_copy(&mut cluster)?;
+    migrate(&cluster, SECOND, &format!("{at_production}{peers}"))?;
+    cluster.operator(SECOND, &["connect-copy", "--yes"])?;
+    for number in [THIRD, FOURTH] {
+        cluster.run(number)?;
+        cluster.join(number, SECOND)?;
+        cluster.wait_ready(number)?;
+    }
+
+    let at_copy = seal_with_new_key(&cluster, THIRD).await?;
+    let config = cluster.zones()[SECOND].config.clone();
+    cluster.kill(SECOND)?;
+    configure(&config, &format!("{at_copy}{peers}"))?;
+    cluster.run(SECOND)?;
+    cluster.wait_ready(SECOND)?;
+    rejection(&cluster, SECOND, &["seal", "migrate", "--config", &config.display().to_string()], SEALS_ITSELF)
 }

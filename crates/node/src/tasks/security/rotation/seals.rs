@@ -52,9 +52,9 @@ impl Member {
         let next_root = RootKey::generate();
         let mut interim_stanzas = seal::wrap_all(&config.seal, &self.data_dir, &current_root).await?;
         let next_stanzas = seal::wrap_all(&config.seal, &self.data_dir, &next_root).await?;
-        // A node that already seals itself loses nothing by keeping its seals. The stanzas decide that: a seal that has
-        // left the configuration still has one, and can be put back until a migration.
-        let loses_nothing = config.seal == self.seals() && self.self_seal_warning().is_some();
+        // A node loses nothing by keeping its seals and their keys. The stanzas decide that: a seal that has left the
+        // configuration still has one, and can be put back until a migration.
+        let loses_nothing = config.seal == self.seals() && keeps_every_key(&self.seal.stanzas(), &next_stanzas);
         if !loses_nothing && self.would_seal_itself(&config.seal, &next_stanzas) {
             return Err(NodeError::Refused(SEALS_ITSELF.to_owned()));
         }
@@ -99,10 +99,8 @@ impl Member {
             SealConfig::Kms(kms) => kms.region == self.identity.region,
             SealConfig::Dev | SealConfig::File { .. } | SealConfig::Shares { .. } | SealConfig::Pkcs11(_) => false,
         };
-        let has_own_key = |stanza: &Stanza| {
-            let header = crypto::parse_blob(&stanza.detail);
-            header.is_some_and(|header| kms::all_keys(&view).any(|(_, key_id)| key_id == header.key_id))
-        };
+        let has_own_key =
+            |stanza: &Stanza| kms_key_id(stanza).is_some_and(|id| kms::all_keys(&view).any(|(_, own_id)| own_id == id));
         seals.iter().all(may_be_own) && stanzas.iter().all(has_own_key)
     }
 
@@ -126,6 +124,17 @@ impl Member {
         let now = self.clock.now().as_secs();
         ticket::renew(&self.seals(), &self.data_dir, name, &self.vault, &self.seal, now)
     }
+}
+
+/// The id of the key that wraps a stanza, if that is a key in a Lockstep's KMS.
+fn kms_key_id(stanza: &Stanza) -> Option<String> {
+    crypto::parse_blob(&stanza.detail).map(|header| header.key_id)
+}
+
+/// True if each present stanza is under a KMS key that also wraps one of the next.
+fn keeps_every_key(present: &[Stanza], next: &[Stanza]) -> bool {
+    let next_ids: Vec<String> = next.iter().filter_map(kms_key_id).collect();
+    present.iter().all(|stanza| kms_key_id(stanza).is_some_and(|id| next_ids.contains(&id)))
 }
 
 /// Tries each seal from time to time, until the node stops. A running node needs none, so a broken one would show only at the next start.
