@@ -77,7 +77,7 @@ pub(super) fn vote(run: &mut ChaosRun, crash: Crash) -> Result<usize> {
     bail!("{ELECTIONS_MAX} elections passed")
 }
 
-/// The armed leader transfers its leadership.
+/// The armed node receives the leadership and transfers it, in turn. It may also win an election, which passes neither point.
 pub(super) fn hand_over(run: &mut ChaosRun, crash: Crash) -> Result<usize> {
     let node = run.follower()?;
     restart_armed(run, node, crash.point, 0)?;
@@ -86,14 +86,6 @@ pub(super) fn hand_over(run: &mut ChaosRun, crash: Crash) -> Result<usize> {
         let next = if run.cluster().leader() == Some(node) { other } else { node };
         make_leader(run, next);
     })?;
-    Ok(node)
-}
-
-/// The armed node receives the leadership.
-pub(super) fn take_over(run: &mut ChaosRun, crash: Crash) -> Result<usize> {
-    let node = run.follower()?;
-    restart_armed(run, node, crash.point, 0)?;
-    until_crashed(run, node, crash, |run| make_leader(run, node))?;
     Ok(node)
 }
 

@@ -11,10 +11,8 @@ pub enum Step {
     WriteValues,
     /// The leader is killed.
     Vote,
-    /// It transfers its leadership.
+    /// The node receives the leadership, or transfers it.
     HandOver,
-    /// It receives the leadership.
-    TakeOver,
     /// It writes until it builds a snapshot.
     Snapshot,
     /// It is behind the start of the log and receives a snapshot.
@@ -171,7 +169,7 @@ pub fn plan() -> Vec<(&'static str, Step)> {
         ("raft.read.asked", Follow),
         ("raft.read.passed", Follow),
         ("raft.snapshot.built", Snapshot),
-        ("raft.transfer.taken", TakeOver),
+        ("raft.transfer.taken", HandOver),
         ("raft.transfer.triggered", HandOver),
         ("raft.truncate.begun", Truncate),
         ("raft.vote.answering", Vote),

@@ -132,7 +132,6 @@ fn crash_and_restart(run: &mut ChaosRun, crash: Crash, turn: usize) -> Result<us
         Step::WriteValues => leading::write_values(run, crash)?,
         Step::Vote => return leading::vote(run, crash),
         Step::HandOver => leading::hand_over(run, crash)?,
-        Step::TakeOver => leading::take_over(run, crash)?,
         Step::Snapshot => snapshots::build(run, crash)?,
         Step::Install => snapshots::install(run, crash)?,
         Step::Truncate => return snapshots::truncate(run, crash),
