@@ -34,6 +34,7 @@ impl Rekey<'_> {
 
         // A running compaction of a dropped family can add files during the first round, which lasts until it has ended.
         for _ in 0..2 {
+            delete_orphans(db)?;
             let unused = unused_sst_files(db)?;
             self.wait_for("an SST file", || Ok(unused_sst_files(db)?.is_disjoint(&unused)))?;
         }
@@ -78,6 +79,14 @@ fn rewrite(db: &Db, name: &str) -> Result<(), StoreError> {
         return Err(StoreError::engine(ACTION, format!("failed to compact the column family {name}")));
     }
     Ok(())
+}
+
+/// Makes RocksDB scan its directory for files that it does not need, which it otherwise does every six hours. Only that finds the
+/// output of a compaction whose family was dropped.
+fn delete_orphans(db: &Db) -> Result<(), StoreError> {
+    // These calls nest, so nothing is deleted while the file guard keeps obsolete files.
+    db.disable_file_deletions().map_err(StoreError::during(ACTION))?;
+    db.enable_file_deletions().map_err(StoreError::during(ACTION))
 }
 
 /// The files that are obsolete, or that RocksDB is still writing.

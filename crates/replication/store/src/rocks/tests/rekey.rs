@@ -118,6 +118,19 @@ fn an_earlier_view_stays_readable_and_delays_the_end_of_rekey() {
 }
 
 #[test]
+fn rekey_deletes_the_output_of_a_compaction_that_the_drop_has_ended() {
+    let harness = filled(RocksHarness::new());
+    let leave_output = |step| {
+        if step == RekeyStep::Dropped {
+            fs::write(harness.engine.database().path().join("000001.sst"), CANARY).unwrap();
+        }
+    };
+    assert_eq!(rekey_with(&harness, &|| false, &leave_output), Ok(RekeyOutcome::Done));
+    assert!(!is_on_disk(&harness, CANARY.as_bytes()));
+    assert_whole_without_leftovers(&harness);
+}
+
+#[test]
 fn rekey_can_be_stopped_at_each_check() {
     let harness = filled(RocksHarness::new());
     for allowed in 0.. {
