@@ -3,7 +3,8 @@
 use super::{configure, kms_section, migrate, rejection};
 use anyhow::{Result, ensure};
 use serde_json::json;
-use tests::{Cluster, Options};
+use std::time::Duration;
+use tests::{Cluster, Options, until};
 
 const FIRST: usize = 0;
 const SECOND: usize = 1;
@@ -35,6 +36,12 @@ fn restore_copy(cluster: &mut Cluster) -> Result<()> {
     cluster.operator(SECOND, &["restore", "--copy"])?;
     cluster.wait_ready(SECOND)?;
     Ok(())
+}
+
+/// Waits until a node's cluster survives its failure. A node that has joined is ready before it votes.
+fn wait_dispensable(cluster: &Cluster, number: usize) -> Result<()> {
+    let survives = || cluster.status(number).ok().filter(|status| status.voters == 3 && status.survives == Some(1));
+    until("three voters", Duration::from_secs(120), survives).map(drop)
 }
 
 fn is_warned(cluster: &Cluster, number: usize) -> Result<bool> {
@@ -76,6 +83,7 @@ async fn a_voter_that_restarts_without_its_other_seal_cannot_migrate() -> Result
         cluster.join(number, FIRST)?;
         cluster.wait_ready(number)?;
     }
+    wait_dispensable(&cluster, SECOND)?;
     migrate(&cluster, SECOND, &format!("{seal}[[seal]]\nkind = \"file\"\npath = {file:?}\n"))?;
 
     cluster.kill(SECOND)?;
@@ -134,6 +142,7 @@ async fn a_copy_that_restarts_with_a_key_of_its_own_cannot_migrate() -> Result<(
         cluster.join(number, SECOND)?;
         cluster.wait_ready(number)?;
     }
+    wait_dispensable(&cluster, SECOND)?;
 
     let at_copy = seal_with_new_key(&cluster, THIRD).await?;
     let config = cluster.zones()[SECOND].config.clone();
