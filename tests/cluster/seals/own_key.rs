@@ -1,7 +1,7 @@
 //! Seals with a KMS key that the cluster itself has.
 
 use super::{configure, kms_section, migrate, rejection};
-use anyhow::{Result, ensure};
+use anyhow::{Context as _, Result, ensure};
 use serde_json::json;
 use std::time::Duration;
 use tests::{Cluster, Options, until};
@@ -10,6 +10,7 @@ const FIRST: usize = 0;
 const SECOND: usize = 1;
 const THIRD: usize = 2;
 const FOURTH: usize = 3;
+const TIMEOUT: Duration = Duration::from_secs(120);
 const SEALS_ITSELF: &str = "is in this cluster";
 
 /// Starts one node, with three spares. Returns the section of a seal with a new key at that node.
@@ -41,7 +42,16 @@ fn restore_copy(cluster: &mut Cluster) -> Result<()> {
 /// Waits until a node's cluster survives its failure. A node that has joined is ready before it votes.
 fn wait_dispensable(cluster: &Cluster, number: usize) -> Result<()> {
     let survives = || cluster.status(number).ok().filter(|status| status.voters == 3 && status.survives == Some(1));
-    until("three voters", Duration::from_secs(120), survives).map(drop)
+    until("three voters", TIMEOUT, survives).map(drop)
+}
+
+/// Waits until a node has saved the address of a peer, which it needs while it is sealed.
+fn wait_saved_address(cluster: &Cluster, number: usize, peer: usize) -> Result<()> {
+    let config = std::fs::read_to_string(&cluster.zones()[peer].config)?;
+    let address = config.lines().find_map(|line| line.strip_prefix("peers = ")).context("no address for peers")?;
+    let file = cluster.zones()[number].data.join("peers.json");
+    let has_address = || std::fs::read_to_string(&file).ok()?.contains(address.trim_matches('"')).then_some(());
+    until("the peer's address is saved", TIMEOUT, has_address)
 }
 
 fn is_warned(cluster: &Cluster, number: usize) -> Result<bool> {
@@ -143,6 +153,7 @@ async fn a_copy_that_restarts_with_a_key_of_its_own_cannot_migrate() -> Result<(
         cluster.wait_ready(number)?;
     }
     wait_dispensable(&cluster, SECOND)?;
+    wait_saved_address(&cluster, SECOND, THIRD)?;
 
     let at_copy = seal_with_new_key(&cluster, THIRD).await?;
     let config = cluster.zones()[SECOND].config.clone();
