@@ -84,8 +84,8 @@ async fn a_voter_migrates_to_it_only_with_another_seal() -> Result<()> {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_voter_that_restarts_without_its_other_seal_cannot_migrate() -> Result<()> {
     let (mut cluster, seal) = start_with_key().await?;
-    let zone = &cluster.zones()[SECOND];
-    let (config, file) = (zone.config.clone(), zone.seal.clone());
+    let config = cluster.zones()[SECOND].config.clone();
+    let key_file = cluster.zones()[SECOND].seal.clone();
 
     // Three voters, so that the cluster's KMS serves while one is down.
     for number in [SECOND, THIRD] {
@@ -94,7 +94,7 @@ async fn a_voter_that_restarts_without_its_other_seal_cannot_migrate() -> Result
         cluster.wait_ready(number)?;
     }
     wait_dispensable(&cluster, SECOND)?;
-    migrate(&cluster, SECOND, &format!("{seal}[[seal]]\nkind = \"file\"\npath = {file:?}\n"))?;
+    migrate(&cluster, SECOND, &format!("{seal}[[seal]]\nkind = \"file\"\npath = {key_file:?}\n"))?;
 
     cluster.kill(SECOND)?;
     configure(&config, &seal)?;
