@@ -104,6 +104,13 @@ impl Site {
                 config = config.replace(section.lines().next().context("a heading")?, section);
             }
             node.run(&format!("cat >{CONFIG} <<'END'\n{config}\nEND\n{}", block(PAGE, "operator reload")?))?;
+
+            // The certificate has the new name as soon as the reload has ended.
+            node.run(&format!(
+                "curl --silent --show-error --noproxy '*' --cacert /etc/lockstep/ca.pem \
+                 --resolve lockstep.example:8443:{} https://lockstep.example:8443/readyz",
+                node.address
+            ))?;
         }
         Ok(())
     }
@@ -153,7 +160,7 @@ impl Site {
 
     /// MongoDB's drivers need the header names as AWS spells them.
     fn check_header_case(&self) -> Result<()> {
-        let curl = "curl --silent --include --http1.1 --noproxy '*' --cacert /var/trusted.pem --json {}";
+        let curl = "curl --silent --show-error --include --http1.1 --noproxy '*' --cacert /var/trusted.pem --json {}";
         let response = self.nodes[0].run(&format!("{curl} https://{}:8443", self.balancer.address))?;
         for name in ["Content-Length", "Content-Type", "Date", "x-amzn-RequestId"] {
             ensure!(response.contains(&format!("\r\n{name}: ")), "{name} is missing: {response}");

@@ -4,7 +4,7 @@ use super::{config_check, logging};
 use crate::base::messages::v1::ReloadResponse;
 use crate::base::problems::Problem;
 use crate::lifecycle::host::Host;
-use crate::{Config, NodeError};
+use crate::{Config, ConfigError, NodeError};
 
 /// Applies the options that need no restart, and lists those that need one. An invalid file changes nothing.
 /// The node reports a needed restart or an invalid file as a problem, until the next reload or restart.
@@ -16,10 +16,7 @@ pub(crate) fn reload(host: &Host) -> Result<ReloadResponse, NodeError> {
         .config_path
         .as_ref()
         .ok_or_else(|| NodeError::Refused("this node has no configuration file".to_owned()))?;
-    let reloaded = Config::load(path).and_then(|file| {
-        Ok(ReloadResponse { warnings: config_check::reloadable_warnings(&file), ..host.reload(&file)? })
-    });
-    let reloaded = reloaded.map_err(|cause| {
+    let reloaded = Config::load(path).and_then(|file| apply(host, &file)).map_err(|cause| {
         // The parser quotes the line, which may have a password.
         format!("failed to reload the configuration, and kept the previous one: {}", cause.without_quotation())
     });
@@ -51,4 +48,15 @@ pub(crate) fn reload(host: &Host) -> Result<ReloadResponse, NodeError> {
     }
     problems.set(Problem::Configuration, problem);
     reloaded.map_err(NodeError::Refused)
+}
+
+fn apply(host: &Host, file: &Config) -> Result<ReloadResponse, ConfigError> {
+    let response = host.reload(file)?;
+    let mut warnings = config_check::reloadable_warnings(file);
+
+    // Clients may use a new name of `tls.names` as soon as the command has ended.
+    if let Err(cause) = host.client_port.renew_certificate() {
+        warnings.push(format!("clients still see the previous TLS certificate, and the node keeps trying: {cause}"));
+    }
+    Ok(ReloadResponse { warnings, ..response })
 }

@@ -53,6 +53,8 @@ pub(crate) struct ClientPort {
     pub(crate) region_requests: RegionRequests,
     /// The certificate that clients see, once the port is open.
     certificate: Arc<OnceLock<Arc<ClientCertificate>>>,
+    /// Issues that certificate, if it is one of the cluster's CA. Its task owns it.
+    issuer: OnceLock<Weak<ServerCertificate>>,
     /// Why the port failed.
     failure: OnceLock<String>,
     /// Calls run here.
@@ -103,6 +105,7 @@ impl ClientPort {
             members: RwLock::default(),
             region_requests: RegionRequests::default(),
             certificate,
+            issuer: OnceLock::new(),
             endpoints: OnceLock::new(),
             failure: OnceLock::new(),
             stop,
@@ -132,6 +135,14 @@ impl ClientPort {
         self.config.set(self.config().reloaded(file)?);
         self.configure_gateways();
         Ok(())
+    }
+
+    /// Gives a certificate of the cluster's CA the configured names now.
+    ///
+    /// # Errors
+    /// As [`ServerCertificate::renew`].
+    pub(crate) fn renew_certificate(&self) -> Result<(), String> {
+        self.issuer.get().and_then(Weak::upgrade).map_or(Ok(()), |issuer| issuer.renew())
     }
 
     fn configure_gateways(&self) {
@@ -282,7 +293,8 @@ impl ClientPort {
     fn follow_certificate(&self, acm: Arc<Acm>, member: Arc<Member>, shown: Arc<ClientCertificate>) {
         let Some(tls) = self.config().tls.clone() else { return };
         if tls.certificate == Tls::OF_CLUSTER {
-            let certificate = ServerCertificate { member, config: self.config.clone(), shown };
+            let certificate = Arc::new(ServerCertificate::new(member, self.config.clone(), shown));
+            let _ = self.issuer.set(Arc::downgrade(&certificate));
             self.tasks.spawn(certificate.follow(self.stop.clone()));
             return;
         }

@@ -10,15 +10,17 @@ use crate::tasks::security::rotation::node_certificate::is_old;
 use crypto::{CertificateAuthority, CryptoError, NodeKeyPair};
 use state_machine::Replica as _;
 use state_machine::cluster::{self, ClusterRecord};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio_util::sync::CancellationToken;
 
 /// The certificate, and the node that shows it.
 pub(crate) struct ServerCertificate {
-    pub(crate) member: Arc<Member>,
+    member: Arc<Member>,
     /// Has the certificate's names.
-    pub(crate) config: LiveConfig,
-    pub(crate) shown: Arc<ClientCertificate>,
+    config: LiveConfig,
+    shown: Arc<ClientCertificate>,
+    /// Locked during a renewal, so that one with older names cannot end last.
+    issued: Mutex<Option<Issued>>,
 }
 
 /// The certificate issued last and its CA (DER), and its names.
@@ -29,24 +31,42 @@ struct Issued {
 }
 
 impl ServerCertificate {
+    pub(crate) fn new(member: Arc<Member>, config: LiveConfig, shown: Arc<ClientCertificate>) -> Self {
+        Self { member, config, shown, issued: Mutex::default() }
+    }
+
     /// Issues a certificate at the start, before the previous one ends, after a rotation of the CA and after a change of its names, until `stop`.
-    pub(crate) async fn follow(self, stop: CancellationToken) {
-        let mut issued: Option<Issued> = None;
-        let mut reported = String::new();
+    pub(crate) async fn follow(self: Arc<Self>, stop: CancellationToken) {
+        let mut reported = None;
         loop {
-            let failure = self.renew_if_due(&mut issued).err().unwrap_or_default();
-            // Failures before the first certificate are expected: the keyring is decrypted shortly after the start.
-            if !failure.is_empty() && failure != reported && issued.is_some() {
-                tracing::warn!(cause = failure, "failed to renew the TLS certificate");
+            let failure = self.renew().err();
+            if let Some(cause) = failure.as_ref().filter(|_| failure != reported) {
+                tracing::warn!(cause, "failed to renew the TLS certificate");
             }
             reported = failure;
 
-            let pause = if issued.is_some() { limits::CLIENT_CERTIFICATE_INTERVAL } else { limits::RECONCILE_INTERVAL };
+            let has_one = self.issued().is_some();
+            let pause = if has_one { limits::CLIENT_CERTIFICATE_INTERVAL } else { limits::RECONCILE_INTERVAL };
             tokio::select! {
                 () = tokio::time::sleep(pause) => {}
                 () = stop.cancelled() => return,
             }
         }
+    }
+
+    /// Issues a certificate now, if one is due.
+    ///
+    /// # Errors
+    /// When clients keep seeing the previous one.
+    pub(crate) fn renew(&self) -> Result<(), String> {
+        let mut issued = self.issued();
+        let renewed = self.renew_if_due(&mut issued);
+        // Failures before the first certificate are expected: the keyring is decrypted shortly after the start.
+        if issued.is_some() { renewed } else { Ok(()) }
+    }
+
+    fn issued(&self) -> MutexGuard<'_, Option<Issued>> {
+        self.issued.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn renew_if_due(&self, issued: &mut Option<Issued>) -> Result<(), String> {
