@@ -11,6 +11,7 @@ use hyper::{HeaderMap, Request, Response};
 use hyper_util::rt::{TokioExecutor, TokioIo};
 use std::collections::HashMap;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 use tests::until_async;
 use tokio::net::{TcpListener, TcpStream};
@@ -35,6 +36,7 @@ pub struct Relay {
     pub endpoint: String,
     target: String,
     mode: Mode,
+    is_down: AtomicBool,
     counts: Mutex<HashMap<String, usize>>,
     cache: Mutex<HashMap<Bytes, Stored>>,
 }
@@ -56,7 +58,14 @@ impl Relay {
         let listener = TcpListener::bind("127.0.0.1:0").await?;
         let endpoint = format!("http://{}", listener.local_addr()?);
         let target = target.trim_start_matches("http://").to_owned();
-        let relay = Arc::new(Self { endpoint, target, mode, counts: Mutex::default(), cache: Mutex::default() });
+        let relay = Arc::new(Self {
+            endpoint,
+            target,
+            mode,
+            is_down: AtomicBool::new(false),
+            counts: Mutex::default(),
+            cache: Mutex::default(),
+        });
 
         let serving = Arc::clone(&relay);
         tokio::spawn(async move {
@@ -65,6 +74,11 @@ impl Relay {
             }
         });
         Ok(relay)
+    }
+
+    /// While a relay is down, it closes new connections.
+    pub fn set_down(&self, is_down: bool) {
+        self.is_down.store(is_down, Ordering::Relaxed);
     }
 
     /// Waits until `more` further calls of the operation have succeeded.
@@ -82,6 +96,10 @@ impl Relay {
 
     /// The client's connection ends with that to the node.
     async fn serve(self: Arc<Self>, client: TcpStream) -> Result<()> {
+        if self.is_down.load(Ordering::Relaxed) {
+            return Ok(());
+        }
+
         let node = TcpStream::connect(&self.target).await?;
         node.set_nodelay(true)?;
         client.set_nodelay(true)?;

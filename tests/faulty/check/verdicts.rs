@@ -1,13 +1,13 @@
 //! The verdict, the exit code and the report, for correct clusters and for faulty ones.
 
 use super::command::{Check, one_node, wait_for_enough_calls};
-use super::relay::{Mode, Relay};
+use super::relay::{Mode, Relay, TIMEOUT};
 use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
 use std::process::Command;
 use std::sync::Arc;
 use tests::chaos::faulty;
-use tests::{Cluster, NodeOptions, Options, free_ports};
+use tests::{Cluster, NodeOptions, Options, free_ports, until};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_failover_is_an_outage_and_no_violation() -> Result<()> {
@@ -45,8 +45,15 @@ async fn read_without_barrier_is_a_violation() -> Result<()> {
     let cluster = Cluster::start_with(Options { program: Some(faulty::program()?), each, ..Options::default() })?;
     cluster.make_leader(0)?;
 
+    // A node that lacks the run's keys denies access to them, which ends the load. So the slow one gets calls only once it has them.
     let relays = relays(&cluster).await?;
+    relays[2].set_down(true);
     let check = Check::start(&cluster, &endpoints(&relays), &["-o", "json", "--rate", "600"])?;
+    relays[0].wait_total("PutSecretValue", 1).await?;
+    let set_up = cluster.status(0)?.applied;
+    until("the slow node has the keys", TIMEOUT, || cluster.status(2).ok().filter(|status| status.applied >= set_up))?;
+
+    relays[2].set_down(false);
     relays[2].wait_total("GetParameter", 100).await?;
 
     let report = check.interrupt(3).await?.json()?;
