@@ -189,7 +189,8 @@ def test_no_record_or_log_has_a_token_or_the_client_secret(provider, login):
     call("EndSignIn", SignInToken=sign_in["SignInToken"])
     expected = {"FinishSignIn", "AssumeRoleWithSignIn", "GetSecretValue", "EndSignIn"}
     wait_for(lambda: expected <= {record["eventName"] for record in sso.records(Username=login)})
-    (read,) = [record for record in sso.records(AccessKeyId=caller.access_key) if record["eventName"] == "GetSecretValue"]
+    # Another zone may serve this search, and get the record a moment later.
+    (read,) = wait_for(lambda: [one for one in sso.records(AccessKeyId=caller.access_key) if one["eventName"] == "GetSecretValue"])
     assert read["userIdentity"]["sessionContext"]["sourceIdentity"] == login
 
     records = wait_for(sso.node_records, lambda lines: any("EndSignIn" in line and login in line for line in lines))
