@@ -7,7 +7,7 @@ use anyhow::{Result, ensure};
 use rustix::process::Signal;
 use serde_json::json;
 use std::os::unix::fs::PermissionsExt as _;
-use tests::{ACCOUNT, Cluster, until};
+use tests::{ACCOUNT, Cluster, Options, until, until_async};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn sighup_applies_the_log_limits_targets_and_buckets() -> Result<()> {
@@ -64,6 +64,35 @@ async fn sighup_applies_the_log_limits_targets_and_buckets() -> Result<()> {
     edit(&cluster, 0, "\"reports\"", "\"nowhere\"")?;
     let warnings = cluster.operator(0, &["reload"])?["warnings"].to_string();
     ensure!(warnings.contains("log.filter has no level") && warnings.contains("nowhere"), "{warnings}");
+
+    // The next backup does not go to the previous bucket.
+    let error = rejection(&cluster, 0, &["backup", "now"])?;
+    ensure!(error.contains("nowhere"), "{error}");
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn no_call_is_throttled_after_a_reload_that_ends_the_rates() -> Result<()> {
+    let cluster = Cluster::start_with(Options { request_rates: true, ..single() })?;
+    let client = client(&cluster, 0);
+    let is_throttled = async || anyhow::Ok(client.call("kms", "ListKeys", json!({})).await?.is_err());
+    cluster.operator(0, &["rate", "set", "kms:ListKeys", "1"])?;
+    until_async("throttling", SOON, || async { is_throttled().await.ok()?.then_some(()) }).await?;
+
+    edit(&cluster, 0, "request_rates = true", "request_rates = false")?;
+    cluster.operator(0, &["reload"])?;
+    for _ in 0..20 {
+        ensure!(!is_throttled().await?, "a call was throttled");
+    }
+    Ok(())
+}
+
+#[test]
+fn names_for_a_certificate_in_a_file_yield_a_warning() -> Result<()> {
+    let cluster = Cluster::start_with(Options { tls: true, ..single() })?;
+    edit(&cluster, 0, "[tls]\n", "[tls]\nnames = [\"lockstep.example\"]\n")?;
+    let warnings = cluster.operator(0, &["reload"])?["warnings"].to_string();
+    ensure!(warnings.contains("tls.names has no effect"), "{warnings}");
     Ok(())
 }
 

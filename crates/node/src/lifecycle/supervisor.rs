@@ -116,7 +116,11 @@ impl Supervisor {
 
     /// Takes over a reloaded configuration.
     pub(crate) fn reconfigure(&self, config: Config) {
+        let has_request_rates = config.limits.request_rates;
         self.config.set(config);
+        if let Some(member) = self.member() {
+            member.rates.set_enabled(has_request_rates);
+        }
     }
 
     async fn take_ports(&self) -> Result<Ports, NodeError> {

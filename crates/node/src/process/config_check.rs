@@ -1,5 +1,6 @@
 //! Checks a configuration without running its node: whether the files that it names can be used.
 
+use crate::base::config::Tls;
 use crate::state::keys::{client_tls, seal::open_key_file};
 use crate::tasks::delivery::buckets::ConfiguredBuckets;
 use crate::{Config, NodeError, SealConfig};
@@ -51,6 +52,10 @@ pub(super) fn reloadable_warnings(config: &Config) -> Vec<String> {
         && let Err(cause) = ConfiguredBuckets::new(config).check(&backup.bucket)
     {
         warnings.push(format!("the bucket for backups: {cause}"));
+    }
+
+    if config.tls.as_ref().is_some_and(|tls| !tls.names.is_empty() && tls.certificate != Tls::OF_CLUSTER) {
+        warnings.push("tls.names has no effect: only a certificate of the cluster's CA gets these names".to_owned());
     }
 
     let has_level = config.log.filter.split(',').any(|part| part.trim().parse::<LevelFilter>().is_ok());

@@ -126,8 +126,12 @@ async fn run_until(member: &Arc<Member>, config: &Config, is_reloaded: impl Fn()
     let mut next_deletion_at = Instant::now();
     let mut logged_failure = String::new();
     let mut failures = 0;
-    while !is_reloaded() {
+    loop {
         pace::sleep(limits::BACKUP_INTERVAL).await;
+        // After the pause, so that a backup that is requested after a reload goes to the new bucket.
+        if is_reloaded() {
+            return;
+        }
         let outcome = schedule.run_due_tasks(&mut written_keys).await;
 
         // Apart from the saves: a bucket that deletes nothing must not prevent them.
