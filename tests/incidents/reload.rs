@@ -6,7 +6,9 @@ use crate::node::{
 use anyhow::{Result, ensure};
 use rustix::process::Signal;
 use serde_json::json;
+use std::io::BufRead as _;
 use std::os::unix::fs::PermissionsExt as _;
+use std::process::Command;
 use tests::{ACCOUNT, Cluster, Options, until, until_async};
 
 #[tokio::test(flavor = "multi_thread")]
@@ -66,8 +68,12 @@ async fn sighup_applies_the_log_limits_targets_and_buckets() -> Result<()> {
     ensure!(warnings.contains("log.filter has no level") && warnings.contains("nowhere"), "{warnings}");
 
     // The next backup does not go to the previous bucket.
+    let previous = cluster.directory().join("buckets/reports");
+    let count_files = || anyhow::Ok(Command::new("find").arg(&previous).output()?.stdout.lines().count());
+    let saved_before = count_files()?;
     let error = rejection(&cluster, 0, &["backup", "now"])?;
     ensure!(error.contains("nowhere"), "{error}");
+    ensure!(count_files()? == saved_before, "a backup was saved after the reload");
     Ok(())
 }
 
