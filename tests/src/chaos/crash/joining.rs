@@ -119,7 +119,8 @@ fn finish(run: &mut ChaosRun, spare: usize, token: &str, voters: u64) -> Result<
         if status.is_err() {
             let _ = ask_to_join(run, spare, token);
         }
-        status.is_ok_and(|status| status.ready && status.voters == voters).then_some(())
+        // A replacement does not change the number of voters, so only the role shows that it has happened.
+        status.is_ok_and(|status| status.ready && status.voters == voters && status.role != "learner").then_some(())
     })
     .with_context(|| format!("node {spare} does not become a member"))?;
     run.wait_responses(20)
