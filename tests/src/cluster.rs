@@ -416,6 +416,12 @@ impl Cluster {
         until("the node is ready", STARTUP_TIMEOUT, ready).with_context(|| self.zones[number].log_tail())
     }
 
+    /// Waits until a node has the key that signs audit trails. A cluster creates it in the background, after its first audit record.
+    pub fn wait_audit_key(&self, number: usize) -> Result<()> {
+        let public_key = self.zones[number].data.join("audit/public-key.pem");
+        until("the audit key", STARTUP_TIMEOUT, || public_key.exists().then_some(()))
+    }
+
     /// Waits until a node has encrypted its database.
     pub fn wait_encrypted(&self, number: usize) -> Result<()> {
         let is_encrypted = || (self.document(number).ok()?["disk_encrypted"] == true).then_some(());

@@ -158,9 +158,8 @@ async fn pause_a_keeper_while_a_writer_dies(cluster: &mut Cluster) -> Result<()>
 
 /// Makes a node sign a block with the record `name`. Returns the key of that call.
 async fn sign(cluster: &mut Cluster, number: usize, name: &str) -> Result<String> {
-    let data = cluster.zones()[number].data.clone();
     let key = new_key(&client(cluster, number)).await?;
-    until("the node can sign", TIMEOUT, || data.join("audit/public-key.pem").exists().then_some(()))?;
+    cluster.wait_audit_key(number)?;
     encrypt(&client(cluster, number), &key, name).await?;
     restart(cluster, number)?;
     Ok(key)

@@ -31,9 +31,8 @@ impl Sites {
     pub(super) fn with_standby(mut cluster: Cluster) -> Result<Self> {
         cluster.add_standby("north")?;
 
-        // A cluster creates this key in the background, after its first audit record. After the cut, it would be a lost write.
-        let audit_key = cluster.zones()[FIRST].data.join("audit/public-key.pem");
-        until("the audit key", TIMEOUT, || audit_key.exists().then_some(()))?;
+        // After the cut, the key would be a lost write.
+        cluster.wait_audit_key(FIRST)?;
         Ok(Self { cluster, active: FIRST })
     }
 

@@ -1,9 +1,9 @@
 //! Every command that opens the file or backup of another node, with each kind of seal.
 
-use super::{SOON, Shares, migrate, rejection, save, token, unseal};
+use super::{Shares, migrate, rejection, save, token, unseal};
 use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
-use tests::{Cluster, Dev, Options, lockstep, until};
+use tests::{Cluster, Dev, Options, lockstep};
 
 const LOST: usize = 0;
 const FROM_BACKUP: usize = 1;
@@ -87,9 +87,8 @@ async fn check(seal: Seal) -> Result<()> {
     let (id, secret) = cluster.credential_of(tests::ACCOUNT)?;
     cluster.use_credentials(&id, &secret);
 
-    // The node creates its audit key in the background. If the first file lacked it, a merge would name it as a lost write.
-    let audit_key = cluster.zones()[LOST].data.join("audit/public-key.pem");
-    until("the audit key exists", SOON, || audit_key.exists().then_some(()))?;
+    // If the first file lacked the key, a merge would name it as a lost write.
+    cluster.wait_audit_key(LOST)?;
 
     let first = SavedKey::create(&cluster, "first").await?;
     cluster.operator(LOST, &["backup", "now"])?;
