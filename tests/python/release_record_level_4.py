@@ -37,7 +37,7 @@ from release_calls import (
 )
 from waiting import wait_for
 
-# crates/node/src/tasks/hosting/services/recorded_logs.rs checks that the log has these.
+# crates/node/node/src/tasks/hosting/services/recorded_logs.rs checks that the log has these.
 COMMAND_KINDS = {
     "Transaction": 16,
     "RecreateParameter": 310,

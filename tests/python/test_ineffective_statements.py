@@ -139,7 +139,7 @@ def test_policies_that_are_not_stored_are_checked():
 
 def test_the_server_and_the_console_know_the_same_actions():
     """A name that fails here is missing in unimplemented_actions.txt or policy_names.js."""
-    script = (CRATES / "console/assets/policy_names.js").read_text().split("export const CONDITION_KEYS")[0]
+    script = (CRATES / "gateway/console/assets/policy_names.js").read_text().split("export const CONDITION_KEYS")[0]
     services = re.findall(r"^  '?([\w-]+)'?: \[(.*?)\],$", script, re.DOTALL | re.MULTILINE)
     actions = sorted(f"{service}:{name}" for service, names in services for name in re.findall(r"\w+", names))
     lines = (CRATES / "security/access/src/policy/unimplemented_actions.txt").read_text().splitlines()

@@ -80,7 +80,7 @@ fn cycle(mut uses: BTreeMap<String, BTreeSet<String>>) -> BTreeMap<String, BTree
 
 #[test]
 fn the_modules_of_node_form_no_circle() {
-    let root = checkout().join("crates/node/src");
+    let root = checkout().join("crates/node/node/src");
     let mut uses: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
     for path in rust_files(&root) {
         let place = path.strip_prefix(&root).expect("a file of the crate").with_extension("");

@@ -73,14 +73,14 @@ fn the_index_lists_each_decision_record_by_its_title() {
 fn files_with(words: &[&str], without: &[String]) -> BTreeSet<PathBuf> {
     let root = checkout();
     let is_left_out = |path: &PathBuf| {
-        path.starts_with("crates/proto/src/generated")
+        path.starts_with("crates/base/proto/src/generated")
             // References in texts name services.
-            || path.starts_with("crates/client/src/references.rs")
-            || path.starts_with("crates/proto/src/reference.rs")
+            || path.starts_with("crates/tools/client/src/references.rs")
+            || path.starts_with("crates/base/proto/src/reference.rs")
             // A restore of single resources calls the operations of their services.
-            || path.starts_with("crates/replication/recovery/src")
+            || path.starts_with("crates/node/recovery/src")
             // Its commands are frozen.
-            || path.starts_with("crates/replication/legacy")
+            || path.starts_with("crates/node/legacy")
             // The tests fetch a client of each.
             || path.starts_with("crates/xtask/src/sdks.rs")
             || path.components().any(|part| part.as_os_str() == "tests")

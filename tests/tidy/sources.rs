@@ -41,7 +41,7 @@ fn every_file_starts_with_a_module_comment() {
 fn crates_with_apply_code_use_no_clock_and_no_random_numbers() {
     let banned = ["SystemTime", "Instant::now", "Timestamp::now", "new_v4", "thread_rng", "rand::", "getrandom"];
     let services = crate::services().into_iter().map(|name| format!("services/{name}"));
-    for name in services.chain(["replication/state-machine".to_owned()]) {
+    for name in services.chain(["base/state-machine".to_owned()]) {
         let files = rust_files(&checkout().join("crates").join(&name).join("src")).into_iter();
         for path in files.filter(|path| !path.ends_with("testing.rs")) {
             let text = product(&path);
@@ -55,23 +55,23 @@ fn crates_with_apply_code_use_no_clock_and_no_random_numbers() {
 fn text_files_of_users_are_read_by_textfile() {
     // Tools, and readers of files that Lockstep or the kernel wrote. `sign_in` edits the AWS CLI's config, and keeps its bytes.
     let exempt = [
-        "framework/build",
-        "console",
-        "framework/manual",
+        "base/build",
+        "gateway/console",
+        "base/manual",
         "framework/testkit",
         "xtask",
         "security/crypto/src/seal/dev.rs",
         "cli/src/certificate/files.rs",
         "cli/src/sign_in/support.rs",
         "lockstep/src/dev",
-        "node/src/base/resources.rs",
-        "node/src/lifecycle/start/recovery.rs",
-        "node/src/process/admin/support_bundle.rs",
-        "node/src/state/disk",
-        "node/src/state/keys/identity.rs",
-        "node/src/state/soft_policies.rs",
-        "node/src/tasks/disaster_recovery/backup/supersession.rs",
-        "node/src/tasks/cluster/membership/removal.rs",
+        "node/node/src/base/resources.rs",
+        "node/node/src/lifecycle/start/recovery.rs",
+        "node/node/src/process/admin/support_bundle.rs",
+        "node/node/src/state/disk",
+        "node/node/src/state/keys/identity.rs",
+        "node/node/src/state/soft_policies.rs",
+        "node/node/src/tasks/disaster_recovery/backup/supersession.rs",
+        "node/node/src/tasks/cluster/membership/removal.rs",
         "replication/store",
     ];
 
@@ -168,5 +168,5 @@ fn every_metric_is_in_the_reference() {
 
     assert!(names.len() > 80, "{names:?}");
     names.retain(|name| !reference.contains(name));
-    assert!(names.is_empty(), "add {names:?} to crates/node/src/process/metrics/catalogue.rs");
+    assert!(names.is_empty(), "add {names:?} to crates/node/node/src/process/metrics/catalogue.rs");
 }

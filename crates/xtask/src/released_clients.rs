@@ -12,6 +12,8 @@ use std::path::PathBuf;
 const TEST: &str = "released_clients::programs_of_a_release_work_through_a_leader_kill";
 /// The directory of the programs' sources.
 const SOURCES: &str = "tests/cluster/released_clients";
+/// The directory of the crate `client`: since 0.5.0, and before.
+const CLIENT_DIRECTORIES: [&str; 2] = ["crates/tools/client", "crates/client"];
 
 /// Tests the checkout's server with the client of one release.
 pub fn test(version: &str) -> Result<()> {
@@ -42,7 +44,8 @@ fn programs(commit: &str, names: &[&str]) -> Result<PathBuf> {
     note(&format!("building the client of commit {commit}, once"));
     let release = extract(commit, &directory)?;
     fs::write(&stamp, "")?;
-    let examples = release.join("crates/client/examples");
+    let package = CLIENT_DIRECTORIES.iter().map(|directory| release.join(directory)).find(|path| path.exists());
+    let examples = package.with_context(|| format!("commit {commit} has no crate `client`"))?.join("examples");
     fs::create_dir_all(&examples)?;
     for (name, source) in names.iter().zip(&sources) {
         fs::write(examples.join(format!("{name}.rs")), source)?;

@@ -10,7 +10,7 @@ use std::process::{Command, Stdio};
 pub const MARK: &str = "Written by `cargo xtask generate` from AWS's model; not edited by hand.";
 
 /// The directory of the Rust tables.
-const TABLES: &str = "crates/proto/src/generated";
+const TABLES: &str = "crates/base/proto/src/generated";
 
 /// Directories with generated files only. Any other file there is an error.
 const OWNED: [&str; 2] = ["proto/api/lockstep", TABLES];

@@ -52,7 +52,8 @@ pub fn list(rustdoc: &mut Command) -> Result<String> {
 impl Workspace<'_> {
     fn api_of(&self, name: &str) -> Result<String> {
         let package = listing::entries(&self.metadata["packages"]).find(|package| package["name"] == name);
-        let id = &package.with_context(|| format!("there is no package {name}"))?["id"];
+        let package = package.with_context(|| format!("there is no package {name}"))?;
+        let id = &package["id"];
 
         // The compiler's metadata changes with the crate's sources and with its dependencies.
         let mut hasher = DefaultHasher::new();
@@ -63,13 +64,15 @@ impl Workspace<'_> {
             return Ok(api.to_owned());
         }
 
-        let api = list(&mut self.rustdoc(name, id)?)?;
+        let api = list(&mut self.rustdoc(package)?)?;
         fs::write(cache, format!("{api}{stamp}"))?;
         Ok(api)
     }
 
-    fn rustdoc(&self, name: &str, id: &Value) -> Result<Command> {
-        let mut rustdoc = command(name, &checkout().join(format!("crates/{name}/src/lib.rs")));
+    fn rustdoc(&self, package: &Value) -> Result<Command> {
+        let id = &package["id"];
+        let source = Path::new(listing::text(&package["manifest_path"])).with_file_name("src/lib.rs");
+        let mut rustdoc = command(listing::text(&package["name"]), &source);
         let directory = Path::new(self.library(id)?).parent().context("a library is in a directory")?;
         rustdoc.current_dir(checkout()).arg(format!("-Ldependency={}", directory.display()));
 

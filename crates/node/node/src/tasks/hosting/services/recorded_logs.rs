@@ -109,7 +109,7 @@ fn replay(machine: &Machine, log: &[(u64, Vec<u8>)]) -> [u8; 32] {
 #[test]
 fn the_legacy_log_replays_to_its_chain_hash() {
     let package = std::env::var_os("CARGO_MANIFEST_DIR").expect("cargo runs the tests");
-    let (log, state) = log_of(&Path::new(&package).join("../../tests/golden/legacy/40f41c3.tar.gz"));
+    let (log, state) = log_of(&Path::new(&package).join("../../../tests/golden/legacy/40f41c3.tar.gz"));
     assert_eq!(log.len() as u64, state.applied() + 1, "the archive lacks entries");
     assert_eq!(hex::encode(replay(&machine(), &log)), hex::encode(state.chain()));
 
@@ -122,7 +122,7 @@ fn the_legacy_log_replays_to_its_chain_hash() {
 fn the_log_of_each_release_replays_to_its_chain_hash() {
     // Cargo sets the variable for each run. Several checkouts may share a build directory.
     let package = std::env::var_os("CARGO_MANIFEST_DIR").expect("cargo runs the tests");
-    let archives = std::fs::read_dir(Path::new(&package).join("../../tests/golden"))
+    let archives = std::fs::read_dir(Path::new(&package).join("../../../tests/golden"))
         .expect("tests/golden")
         .map(|entry| entry.expect("an entry").path());
     let archives: Vec<PathBuf> = archives.filter(|path| path.is_file()).collect();

@@ -16,10 +16,10 @@ An unknown option is an error, and paths are absolute. `lockstep server --config
 
 /// The directories with the types, below `crates`.
 const SOURCES: [&str; 6] = [
-    "node/src/base",
-    "node/src/base/config",
+    "node/node/src/base",
+    "node/node/src/base/config",
     "connectors/keystore/src",
-    "connectors/outbound/src",
+    "base/outbound/src",
     "connectors/public-ca/src",
     "connectors/rotators/src",
 ];
@@ -57,7 +57,7 @@ struct Types(BTreeMap<String, Vec<Member>>);
 
 impl Types {
     fn read() -> Self {
-        let crates = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
+        let crates = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
         let mut types = BTreeMap::new();
         let files = SOURCES.iter().flat_map(|directory| std::fs::read_dir(crates.join(directory)).unwrap());
         for path in files.map(|file| file.unwrap().path()).filter(|path| path.is_file()) {
@@ -156,5 +156,5 @@ fn the_reference_is_current() {
     let types = Types::read();
     let mut page = HEAD.to_owned();
     types.table("", "Config", &types.0["struct Config"], &mut page);
-    expect_test::expect_file![concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/configuration.md")].assert_eq(&page);
+    expect_test::expect_file![concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/configuration.md")].assert_eq(&page);
 }

@@ -5,7 +5,7 @@ use prost_types::FileDescriptorSet;
 use proto::FILE_DESCRIPTOR_SET;
 use std::collections::BTreeMap;
 
-const LIST: &str = include_str!("../../../../proto/api/lockstep/field-numbers.lock");
+const LIST: &str = include_str!("../../../../../proto/api/lockstep/field-numbers.lock");
 
 /// For each release: the number of lines of the list, and their FNV-1a hash. A release adds a row. Existing rows never change.
 const RELEASES: &[(usize, u64)] =

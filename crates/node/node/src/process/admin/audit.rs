@@ -243,7 +243,7 @@ mod tests {
 
     #[test]
     fn only_commands_that_read_are_not_recorded() {
-        let service = include_str!("../../../../../proto/state/lockstep/node/v1/admin.proto");
+        let service = include_str!("../../../../../../proto/state/lockstep/node/v1/admin.proto");
         for command in READ_ONLY {
             assert!(service.contains(&format!("rpc {command}(")), "{command} is no command");
             assert!(

@@ -16,7 +16,7 @@ mod tags;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
-const ROOT: &str = "../../proto/api";
+const ROOT: &str = "../../../proto/api";
 
 fn main() -> Result<(), Box<dyn std::error::Error>> {
     println!("cargo::rerun-if-changed={ROOT}");

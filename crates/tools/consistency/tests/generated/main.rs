@@ -4,5 +4,5 @@ mod errors;
 mod model;
 mod runs;
 mod searches;
-#[path = "../../../../tests/src/seed.rs"]
+#[path = "../../../../../tests/src/seed.rs"]
 mod seed;

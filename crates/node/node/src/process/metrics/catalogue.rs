@@ -173,6 +173,6 @@ mod tests {
                 writeln!(page, "| `{name}` | {} | {labels} | {help} |", format!("{kind:?}").to_lowercase()).unwrap();
             }
         }
-        expect_test::expect_file![concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/metrics.md")].assert_eq(&page);
+        expect_test::expect_file![concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/metrics.md")].assert_eq(&page);
     }
 }
