@@ -4,7 +4,9 @@ use crate::builds::Build;
 use anyhow::{Context as _, Result};
 
 /// Packages whose tests need features or programs of the whole workspace.
-const NEED_WORKSPACE: [&str; 3] = ["keystore", "simulation", "tests"];
+const NEED_WORKSPACE: [&str; 2] = ["simulation", "tests"];
+/// The package that gives all others the features of the whole workspace, so that they share its compiled dependencies.
+pub const WORKSPACE_FEATURES: &str = "workspace-features";
 
 /// Which tests run, and how.
 #[derive(Debug, Default)]
@@ -90,7 +92,8 @@ impl Selection {
         if self.packages.iter().any(|name| NEED_WORKSPACE.contains(&name.as_str())) {
             filters.push(format!("package({})", self.packages.join(") | package(")));
         } else if !self.packages.is_empty() {
-            arguments = self.packages.iter().map(|name| format!("--package={name}")).collect();
+            let packages = self.packages.iter().map(String::as_str).chain([WORKSPACE_FEATURES]);
+            arguments = packages.map(|name| format!("--package={name}")).collect();
         }
 
         arguments.push(format!("--filterset=({})", filters.join(") & (")));
@@ -109,7 +112,7 @@ mod tests {
     fn options_of_cargo_test_become_those_of_nextest() {
         for (given, selecting, running) in [
             ("--no-faulty --lib stages", "BUILD --filterset=(x) --lib stages --", ""),
-            ("-p kms -- a --skip=b", "--package=kms --filterset=(x) -- a --skip b", ""),
+            ("-p kms -- a --skip=b", "--package=kms --package=workspace-features --filterset=(x) -- a --skip b", ""),
             ("-p kms --package=tests", "BUILD --filterset=(x) & (package(kms) | package(tests)) --", ""),
             ("-E a|b -- --test-threads 1", "BUILD --filterset=(a|b) & (x) --", "--test-threads=1"),
             ("--test a -- b --ignored --nocapture", "BUILD --filterset=(x) --test a -- b --ignored", "--no-capture"),
