@@ -30,14 +30,12 @@ impl Proxy {
             return Ok(None);
         }
 
-        // The matcher returns `None` both for an excepted host and for an invalid proxy. Asking it without the
-        // exceptions tells the two apart.
-        let intercept = |exceptions: &str| Matcher::builder().https(proxy).no(exceptions).build().intercept(url);
-        match (intercept(""), intercept(exceptions)) {
-            (Some(_), None) => Ok(None),
-            (_, Some(proxy)) if proxy.uri().scheme_str() == Some("http") => Ok(Some(Self(proxy))),
-            // The error does not quote the value, which may contain a password.
-            _ => Err(rejected("HTTPS_PROXY must be a URL such as http://proxy.example.com:3128".to_owned())),
+        // The error does not quote the value, which may contain a password.
+        let invalid = || rejected("HTTPS_PROXY must be a URL such as http://proxy.example.com:3128".to_owned());
+        let matcher = Matcher::builder().https(proxy).no(exceptions).build_strict().map_err(|_| invalid())?;
+        match matcher.intercept(url) {
+            Some(proxy) if proxy.uri().scheme_str() != Some("http") => Err(invalid()),
+            intercept => Ok(intercept.map(Self)),
         }
     }
 
