@@ -9,51 +9,15 @@ mod credentials;
 mod cross_account;
 mod programs;
 mod requests;
+mod services;
 mod sweeps;
 mod wycheproof;
 
 use anyhow::{Context, Result};
 use tests::{Cluster, Dev, Options, Pytest, node_test, pytest, pytest_in_dev};
 
-/// These scenarios need a development cluster, for two Regions or for an identity provider on this machine.
-const IN_DEV: [&str; 8] = [
-    "test_acmpca_replicas.py",
-    "test_kms_multi_region.py",
-    "test_replica_permissions.py",
-    "test_rotation_permissions.py",
-    "test_secret_versions.py",
-    "test_secretsmanager_replicas.py",
-    "test_sts_web_identity.py",
-    "test_tagging_regions.py",
-];
-
-/// This scenario's proxy has no TLS. Only development clusters accept that.
-const EXTERNAL_KEY_STORES: &str = "test_kms_custom_key_stores.py";
-
-/// This scenario needs SoftHSM, which the first tier of tests does not have.
-const SECURITY_MODULES: &str = "test_kms_security_modules.py";
-
-/// Runs the scenarios of a service, each over AWS JSON and over gRPC. They record the operations that they saw, for
-/// `cargo xtask coverage`.
-fn scenarios(service: &str, node: usize) -> Result<()> {
-    let prefix = format!("test_{service}_");
-    let mut scripts = Vec::new();
-    for entry in std::fs::read_dir(tests::checkout().join("tests/python"))? {
-        let name = entry?.file_name().to_string_lossy().into_owned();
-        let is_in_dev = IN_DEV.contains(&name.as_str()) || name == EXTERNAL_KEY_STORES;
-        if name.starts_with(&prefix) && name.ends_with(".py") && !is_in_dev && name != SECURITY_MODULES {
-            scripts.push(name);
-        }
-    }
-
-    scripts.sort();
-    let scripts: Vec<&str> = scripts.iter().map(String::as_str).collect();
-    between_accounts(&scripts, node, "222233334444")
-}
-
-/// Runs scripts that also call as the root user of another account.
-fn between_accounts(scripts: &[&str], node: usize, other_account: &str) -> Result<()> {
-    let (script, arguments) = scripts.split_first().context("a service has scenarios")?;
+/// Runs a script that also calls as the root user of another account.
+fn between_accounts(script: &str, node: usize, other_account: &str) -> Result<()> {
     let cluster = Cluster::start()?;
     let (access_key_id, secret) = cluster.credential_of(other_account)?;
     let environment = [
@@ -62,7 +26,7 @@ fn between_accounts(scripts: &[&str], node: usize, other_account: &str) -> Resul
         ("LOCKSTEP_OTHER_SECRET_ACCESS_KEY", &secret),
     ];
     let endpoint = &cluster.zones()[node].endpoint;
-    pytest(&cluster, &Pytest { script, endpoint, arguments, environment: &environment })
+    pytest(&cluster, &Pytest { script, endpoint, arguments: &[], environment: &environment })
 }
 
 /// Runs a pytest script against one node of a new cluster of three servers.
@@ -82,6 +46,18 @@ fn conform_alone(script: &str) -> Result<()> {
 /// Runs a pytest script against a development cluster.
 fn conform_in_dev(script: &str, dev: &Dev) -> Result<()> {
     pytest_in_dev("us-east-1", &Pytest { script, endpoint: dev.endpoint()?, arguments: &[], environment: &[] })
+}
+
+/// Runs a script that also finds the development cluster by its directory.
+fn conform_with_directory(script: &str, dev: &Dev) -> Result<()> {
+    let directory = dev.directory().display().to_string();
+    let environment = [("LOCKSTEP_DEV_FOLDER", directory.as_str())];
+    pytest_in_dev("us-east-1", &Pytest { script, endpoint: dev.endpoint()?, arguments: &[], environment: &environment })
+}
+
+/// Runs a script on a development cluster of one node, whose default account is that of the tests.
+fn on_one_node(script: &str) -> Result<()> {
+    conform_with_directory(script, &Dev::start_with(&["--nodes", "1", "--account", tests::ACCOUNT])?)
 }
 
 #[test]
@@ -205,50 +181,21 @@ fn stock_clients_call_with_bearer_tokens() -> Result<()> {
     conform("test_grpc_tokens.py", 1)
 }
 
-#[test]
-fn kms_responds_alike_on_both_wires() -> Result<()> {
-    scenarios("kms", 0)
-}
-
+/// This scenario needs SoftHSM.
 #[test]
 fn keys_are_used_in_a_security_module() -> Result<()> {
-    between_accounts(&[SECURITY_MODULES], 0, "222233334444")
+    between_accounts("test_kms_security_modules.py", 0, "222233334444")
 }
 
+/// This scenario's proxy has no TLS. Only development clusters accept that.
 #[test]
 fn keys_are_used_in_an_external_key_store() -> Result<()> {
-    conform_in_dev(EXTERNAL_KEY_STORES, &Dev::start()?)
-}
-
-#[test]
-fn scenarios_for_development_clusters_pass() -> Result<()> {
-    let dev = Dev::start_in("us-east-1,eu-west-1")?;
-    IN_DEV.into_iter().try_for_each(|script| conform_in_dev(script, &dev))
+    conform_in_dev("test_kms_custom_key_stores.py", &Dev::start()?)
 }
 
 #[test]
 fn an_accepted_deny_applies() -> Result<()> {
     conform_in_dev("test_accepted_denies.py", &Dev::start_in("us-east-1,eu-west-1")?)
-}
-
-#[test]
-fn parameter_store_responds_alike_on_both_wires() -> Result<()> {
-    scenarios("ssm", 1)
-}
-
-#[test]
-fn secrets_manager_responds_alike_on_both_wires() -> Result<()> {
-    scenarios("secretsmanager", 2)
-}
-
-#[test]
-fn resource_access_manager_responds_alike_on_both_wires() -> Result<()> {
-    scenarios("ram", 2)
-}
-
-#[test]
-fn stacks_behave_as_cloudformation_documents() -> Result<()> {
-    scenarios("cloudformation", 2)
 }
 
 #[test]
@@ -268,12 +215,7 @@ fn generated_updates_of_stacks_pass_no_guard() -> Result<()> {
 
 #[test]
 fn a_stack_that_waits_can_be_cancelled_deleted_and_revoked() -> Result<()> {
-    let dev = Dev::start_with(&["--nodes", "1"])?;
-    let directory = dev.directory().display().to_string();
-    let environment = [("LOCKSTEP_DEV_FOLDER", directory.as_str())];
-    let run =
-        Pytest { script: "test_stack_waits.py", endpoint: dev.endpoint()?, arguments: &[], environment: &environment };
-    pytest_in_dev("us-east-1", &run)
+    conform_with_directory("test_stack_waits.py", &Dev::start_with(&["--nodes", "1"])?)
 }
 
 #[test]
@@ -283,10 +225,13 @@ fn vault_and_watch_pass_no_deny() -> Result<()> {
 }
 
 #[test]
-fn stacks_and_copies_keep_to_their_own() -> Result<()> {
-    let dev = Dev::start_everywhere(&["--nodes", "1"])?;
-    conform_in_dev("test_stack_ownership.py", &dev)?;
-    conform_in_dev("test_copy_rights.py", &dev)
+fn stacks_keep_to_their_own_resources() -> Result<()> {
+    conform_in_dev("test_stack_ownership.py", &Dev::start_everywhere(&["--nodes", "1"])?)
+}
+
+#[test]
+fn copies_keep_to_the_rights_of_their_caller() -> Result<()> {
+    conform_in_dev("test_copy_rights.py", &Dev::start_everywhere(&["--nodes", "1"])?)
 }
 
 #[test]
@@ -296,28 +241,13 @@ fn every_type_is_created_updated_rolled_back_and_deleted() -> Result<()> {
 }
 
 #[test]
-fn roles_anywhere_responds_alike_on_both_wires() -> Result<()> {
-    scenarios("rolesanywhere", 1)
-}
-
-#[test]
-fn the_tagging_api_responds_alike_on_both_wires() -> Result<()> {
-    scenarios("tagging", 2)
-}
-
-#[test]
-fn certificate_manager_responds_alike_on_both_wires() -> Result<()> {
-    scenarios("acm", 0)
-}
-
-#[test]
 fn public_certificates_are_issued_and_renewed_in_development_clusters() -> Result<()> {
     conform_in_dev("test_public_certificates.py", &Dev::start_with(&["--nodes", "1"])?)
 }
 
 #[test]
 fn access_reviews_agree_with_real_calls() -> Result<()> {
-    between_accounts(&["test_access_review.py"], 1, "444455556666")
+    between_accounts("test_access_review.py", 1, "444455556666")
 }
 
 #[test]
@@ -327,17 +257,12 @@ fn statements_that_never_apply_are_named() -> Result<()> {
 
 #[test]
 fn clients_see_the_state_of_the_cluster() -> Result<()> {
-    between_accounts(&["test_cluster_status.py"], 1, "444455556666")
+    between_accounts("test_cluster_status.py", 1, "444455556666")
 }
 
 #[test]
 fn commands_guide_people_in_a_terminal() -> Result<()> {
-    let dev = Dev::start_everywhere(&["--nodes", "1"])?;
-    let directory = dev.directory().display().to_string();
-    let environment = [("LOCKSTEP_DEV_FOLDER", directory.as_str())];
-    let run =
-        Pytest { script: "test_terminal.py", endpoint: dev.endpoint()?, arguments: &[], environment: &environment };
-    pytest_in_dev("us-east-1", &run)
+    conform_with_directory("test_terminal.py", &Dev::start_everywhere(&["--nodes", "1"])?)
 }
 
 #[test]
@@ -401,36 +326,12 @@ fn pkilint_finds_no_fault_in_issued_certificates() -> Result<()> {
 
 /// Runs a script that gives the zones an issuer of public certificates. It has its own servers for DNS, e-mails and ACME.
 fn issue_publicly(script: &str, nodes: &str) -> Result<()> {
-    let dev = Dev::start_with(&["--nodes", nodes])?;
-    let directory = dev.directory().display().to_string();
-    let environment = [("LOCKSTEP_DEV_FOLDER", directory.as_str())];
-    let run = Pytest { script, endpoint: dev.endpoint()?, arguments: &[], environment: &environment };
-    pytest_in_dev("us-east-1", &run)
+    conform_with_directory(script, &Dev::start_with(&["--nodes", nodes])?)
 }
 
 #[test]
 fn domains_are_validated_by_dns_and_e_mail() -> Result<()> {
     issue_publicly("test_domain_validation.py", "3")
-}
-
-#[test]
-fn private_ca_responds_alike_on_both_wires() -> Result<()> {
-    scenarios("acmpca", 1)
-}
-
-#[test]
-fn eventbridge_responds_alike_on_both_wires() -> Result<()> {
-    scenarios("events", 0)
-}
-
-#[test]
-fn sns_responds_alike_on_both_wires() -> Result<()> {
-    scenarios("sns", 1)
-}
-
-#[test]
-fn cloudtrail_responds_alike_on_both_wires() -> Result<()> {
-    scenarios("cloudtrail", 2)
 }
 
 #[test]
@@ -487,23 +388,8 @@ fn sts_responds() -> Result<()> {
 }
 
 #[test]
-fn cloudwatch_responds_alike_on_both_wires() -> Result<()> {
-    scenarios("cloudwatch", 2)
-}
-
-#[test]
-fn sts_issues_credentials_and_explains_denials() -> Result<()> {
-    scenarios("sts", 1)
-}
-
-#[test]
-fn iam_responds() -> Result<()> {
-    scenarios("iam", 0)
-}
-
-#[test]
 fn both_wires_offer_the_same_operations() -> Result<()> {
-    between_accounts(&["test_operation_lists.py"], 1, "555566667777")
+    between_accounts("test_operation_lists.py", 1, "555566667777")
 }
 
 #[test]
@@ -567,9 +453,12 @@ fn commands_import_compare_and_copy_environments() -> Result<()> {
 
 #[test]
 fn console_and_command_agree_on_settings_files() -> Result<()> {
-    let dev = Dev::start_with(&["--nodes", "1"])?;
-    conform_in_dev("test_settings_files.py", &dev)?;
-    conform_in_dev("test_import_values.py", &dev)
+    conform_in_dev("test_settings_files.py", &Dev::start_with(&["--nodes", "1"])?)
+}
+
+#[test]
+fn a_node_imports_values() -> Result<()> {
+    conform_in_dev("test_import_values.py", &Dev::start_with(&["--nodes", "1"])?)
 }
 
 #[test]
@@ -599,13 +488,12 @@ fn commands_handle_values_and_keys() -> Result<()> {
 
 #[test]
 fn commands_grant_and_revoke_access() -> Result<()> {
-    let dev = Dev::start_with(&["--nodes", "1", "--account", tests::ACCOUNT])?;
-    let directory = dev.directory().display().to_string();
-    let environment = [("LOCKSTEP_DEV_FOLDER", directory.as_str())];
-    let arguments = &["test_access_history.py"];
-    let run =
-        Pytest { script: "test_access_grants.py", endpoint: dev.endpoint()?, arguments, environment: &environment };
-    pytest_in_dev("us-east-1", &run)
+    on_one_node("test_access_grants.py")
+}
+
+#[test]
+fn commands_show_the_history_of_access() -> Result<()> {
+    on_one_node("test_access_history.py")
 }
 
 #[test]
@@ -619,8 +507,12 @@ fn kubernetes_encrypts_its_secrets_under_a_key() -> Result<()> {
 }
 
 #[test]
-fn transit_outlasts_its_token_and_a_moved_alias() -> Result<()> {
-    conform("test_transit_aliases.py", 2)?;
+fn transit_outlasts_a_moved_alias() -> Result<()> {
+    conform("test_transit_aliases.py", 2)
+}
+
+#[test]
+fn transit_outlasts_its_token() -> Result<()> {
     conform("test_transit_token_file.py", 2)
 }
 
@@ -647,7 +539,7 @@ fn external_secrets_polls_and_pushes() -> Result<()> {
 
 #[test]
 fn callers_of_two_accounts_have_the_permissions_of_the_reference() -> Result<()> {
-    between_accounts(&["test_permissions.py"], 0, "333344445555")
+    between_accounts("test_permissions.py", 0, "333344445555")
 }
 
 #[test]

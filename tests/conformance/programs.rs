@@ -2,12 +2,14 @@
 //!
 //! `cargo xtask` fetches those only for the tests of this module.
 
+mod terraform;
+
 use crate::{
-    conform, conform_alone, conform_by_challenges, conform_in_dev, credentials, issue_publicly, rotate_by_function,
-    with_webhook,
+    conform, conform_alone, conform_by_challenges, conform_in_dev, conform_with_directory, credentials, issue_publicly,
+    on_one_node, rotate_by_function, with_webhook,
 };
 use anyhow::{Context as _, Result};
-use tests::{Cluster, Dev, HttpRelay, Pytest, pytest, pytest_in_dev};
+use tests::{Cluster, Dev, HttpRelay, Pytest, pytest, pytest_in_dev, scripts};
 
 /// The function uses AWS's runtime client.
 #[test]
@@ -50,65 +52,51 @@ fn people_use_the_console() -> Result<()> {
 
 #[test]
 fn the_console_breaks_and_heals_zones() -> Result<()> {
-    with_zone_faults("test_console_zones.py")
+    on_three_zones("test_console_zones.py")
 }
 
 #[test]
 fn generated_stubs_outlast_a_paused_node() -> Result<()> {
-    with_zone_faults("test_grpc_stubs.py")
+    on_three_zones("test_grpc_stubs.py")
 }
 
 /// Runs a script on three zones of its own, which it finds by their directory.
-fn with_zone_faults(script: &str) -> Result<()> {
-    let dev = Dev::start_with(&["--account", tests::ACCOUNT])?;
-    let directory = dev.directory().display().to_string();
-    let environment = [("LOCKSTEP_DEV_FOLDER", directory.as_str())];
-    pytest_in_dev("us-east-1", &Pytest { script, endpoint: dev.endpoint()?, arguments: &[], environment: &environment })
+fn on_three_zones(script: &str) -> Result<()> {
+    conform_with_directory(script, &Dev::start_with(&["--account", tests::ACCOUNT])?)
 }
 
-/// The last script restarts the node with a mail server.
-#[test]
-fn people_finish_daily_jobs_in_the_console() -> Result<()> {
-    let dev = Dev::start_with(&["--account", tests::ACCOUNT, "--nodes", "1"])?;
-    let directory = dev.directory().display().to_string();
-    let environment = [("LOCKSTEP_DEV_FOLDER", directory.as_str())];
-    let script = "test_console_secrets.py";
-    let arguments = &["test_console_access.py", "test_console_certificates.py"];
-    pytest_in_dev("us-east-1", &Pytest { script, endpoint: dev.endpoint()?, arguments, environment: &environment })
-}
+scripts!(on_one_node => [
+    test_access_operations,
+    test_console_access,
+    test_console_certificates,
+    test_console_grants,
+    test_console_people,
+    test_console_secrets,
+]);
 
-/// Chromium and `lockstep login` sign in at a real OpenID provider. The last script kills the leader.
-#[test]
-fn people_use_single_sign_on() -> Result<()> {
-    let dev = Dev::start_with(&["--account", tests::ACCOUNT])?;
-    let directory = dev.directory().display().to_string();
-    let environment = [("LOCKSTEP_DEV_FOLDER", directory.as_str())];
-    let arguments = &[
-        "test_sso_login.py",
-        "test_sso_rejections.py",
-        "test_sso_people.py",
-        "test_sso_claims.py",
-        "test_sso_failover.py",
-    ];
-    let run = Pytest { script: "test_sso_console.py", endpoint: dev.endpoint()?, arguments, environment: &environment };
-    pytest_in_dev("us-east-1", &run)
-}
+// Chromium and `lockstep login` sign in at a real OpenID provider.
+scripts!(on_three_zones => [
+    test_sso_claims,
+    test_sso_console,
+    test_sso_failover,
+    test_sso_login,
+    test_sso_people,
+    test_sso_rejections,
+]);
 
 #[test]
 fn offboarding_ends_every_credential() -> Result<()> {
-    let dev = Dev::start_with(&["--account", tests::ACCOUNT])?;
-    let directory = dev.directory().display().to_string();
-    let environment = [("LOCKSTEP_DEV_FOLDER", directory.as_str())];
-    let run =
-        Pytest { script: "test_offboard.py", endpoint: dev.endpoint()?, arguments: &[], environment: &environment };
-    pytest_in_dev("us-east-1", &run)
+    on_three_zones("test_offboard.py")
 }
 
 #[test]
-fn editors_and_importers_keep_every_byte() -> Result<()> {
-    let dev = Dev::start_with(&["--account", tests::ACCOUNT])?;
-    conform_in_dev("test_command_line_values.py", &dev)?;
-    conform_in_dev("test_console_values.py", &dev)
+fn commands_keep_every_byte() -> Result<()> {
+    conform_in_dev("test_command_line_values.py", &Dev::start_with(&["--account", tests::ACCOUNT])?)
+}
+
+#[test]
+fn the_console_keeps_every_byte() -> Result<()> {
+    conform_in_dev("test_console_values.py", &Dev::start_with(&["--account", tests::ACCOUNT])?)
 }
 
 #[test]
@@ -135,12 +123,10 @@ fn the_console_shows_and_changes_an_application() -> Result<()> {
 
 #[test]
 fn every_command_in_the_documentation_works() -> Result<()> {
-    let dev = Dev::start_everywhere(&["--event-webhook", "on-call=http://127.0.0.1:9/"])?;
-    let directory = dev.directory().display().to_string();
-    let environment = [("LOCKSTEP_DEV_FOLDER", directory.as_str())];
-    let run =
-        Pytest { script: "test_documents.py", endpoint: dev.endpoint()?, arguments: &[], environment: &environment };
-    pytest_in_dev("us-east-1", &run)
+    conform_with_directory(
+        "test_documents.py",
+        &Dev::start_everywhere(&["--event-webhook", "on-call=http://127.0.0.1:9/"])?,
+    )
 }
 
 #[test]
@@ -156,25 +142,6 @@ fn an_acme_server_issues_public_certificates() -> Result<()> {
 #[test]
 fn aws_cli_responses_match_aws() -> Result<()> {
     conform_alone("test_clients_cli2.py")
-}
-
-#[test]
-fn the_console_grants_and_reviews_access() -> Result<()> {
-    let dev = Dev::start_with(&["--nodes", "1", "--account", tests::ACCOUNT])?;
-    let directory = dev.directory().display().to_string();
-    let environment = [("LOCKSTEP_DEV_FOLDER", directory.as_str())];
-    let script = "test_console_grants.py";
-    pytest_in_dev("us-east-1", &Pytest { script, endpoint: dev.endpoint()?, arguments: &[], environment: &environment })
-}
-
-#[test]
-fn developers_and_administrators_see_their_access() -> Result<()> {
-    let dev = Dev::start_with(&["--nodes", "1", "--account", tests::ACCOUNT])?;
-    let directory = dev.directory().display().to_string();
-    let environment = [("LOCKSTEP_DEV_FOLDER", directory.as_str())];
-    let script = "test_console_people.py";
-    let arguments = &["test_access_operations.py"];
-    pytest_in_dev("us-east-1", &Pytest { script, endpoint: dev.endpoint()?, arguments, environment: &environment })
 }
 
 #[test]
@@ -238,29 +205,4 @@ fn every_mover_keeps_every_guard() -> Result<()> {
 #[test]
 fn ansible_changes_keys_and_secrets_once() -> Result<()> {
     conform_alone("test_clients_ansible.py")
-}
-
-/// Without Terraform, `cargo xtask test` leaves out the tests of this module whose names begin with `terraform_applies_`, and says so.
-fn require_terraform() -> Result<()> {
-    let plugins = std::env::var_os("TF_PLUGIN_DIR");
-    plugins.map(drop).context("TF_PLUGIN_DIR does not name a directory with Terraform's AWS provider")
-}
-
-#[test]
-fn terraform_applies_changes_and_destroys() -> Result<()> {
-    require_terraform()?;
-    conform("test_clients_terraform.py", 0)?;
-    conform("test_clients_terraform_authorities.py", 0)?;
-    conform("test_clients_terraform_identities.py", 0)?;
-    conform("test_clients_terraform_anchors.py", 0)?;
-    let dev = Dev::start_in("us-east-1,eu-west-1")?;
-    conform_in_dev("test_clients_terraform_replicas.py", &dev)?;
-    conform_in_dev("test_clients_terraform_events.py", &dev)?;
-    rotate_by_function("test_clients_terraform_rotation.py", "/")
-}
-
-#[test]
-fn terraform_applies_certificates() -> Result<()> {
-    require_terraform()?;
-    conform_in_dev("test_terraform_certificates.py", &Dev::start()?)
 }

@@ -30,9 +30,10 @@ pub(crate) fn run_scenarios(test: &str, script: &str, arguments: &[&str]) -> Res
 
 #[test]
 fn every_language_passes_the_scenarios() -> Result<()> {
-    run_scenarios(
-        "packages::every_language_passes_the_scenarios",
-        "test_packages_quick.py",
-        &["test_packages_streams.py"],
-    )
+    run_scenarios("packages::every_language_passes_the_scenarios", "test_packages_quick.py", &[])
+}
+
+#[test]
+fn every_language_follows_streams() -> Result<()> {
+    run_scenarios("packages::every_language_follows_streams", "test_packages_streams.py", &[])
 }

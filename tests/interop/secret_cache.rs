@@ -5,7 +5,7 @@ use anyhow::{Result, ensure};
 use proto::secretsmanager::v1::{CreateSecretRequest, DeleteSecretRequest, PutSecretValueRequest};
 use rustix::process::Signal;
 use std::time::Duration;
-use tests::{Cluster, Dev, Pytest, pytest_in_dev, until};
+use tests::{Cluster, Dev, Pytest, pytest_in_dev, scripts, until};
 
 const STALENESS_MAX: Duration = Duration::from_secs(8);
 
@@ -62,17 +62,16 @@ async fn the_rust_cache_follows_changes_and_is_never_older_than_its_bound() -> R
     Ok(())
 }
 
-/// The other tests that import the Python package share this cluster.
-#[test]
-fn the_python_cache_and_the_packages_for_python_and_node_work() -> Result<()> {
+/// Runs a script that imports the Python package.
+fn with_python_package(script: &str) -> Result<()> {
     let dev = Dev::start()?;
     let package = crate::grpc_clients::installed()?.join("python");
     let environment = [("PYTHONPATH", &*package.to_string_lossy())];
-    let script = "test_secret_cache.py";
-    let arguments = &["test_python_package.py", "test_script_packages.py"];
     let endpoint = dev.endpoint()?;
-    pytest_in_dev("us-east-1", &Pytest { script, endpoint, arguments, environment: &environment })
+    pytest_in_dev("us-east-1", &Pytest { script, endpoint, arguments: &[], environment: &environment })
 }
+
+scripts!(with_python_package => [test_python_package, test_script_packages, test_secret_cache]);
 
 #[test]
 fn the_python_cache_retries_throttled_reads() -> Result<()> {

@@ -127,22 +127,14 @@ fn no_file_contains_a_path_of_a_machine() {
 /// A script that no test runs would never fail.
 #[test]
 fn every_conformance_script_runs() {
-    let runners = rust_files(&checkout().join("tests/interop")).into_iter().chain(
-        [
-            "tests/conformance/main.rs",
-            "tests/conformance/programs.rs",
-            "tests/faulty/callers.rs",
-            "tests/faulty/stacks.rs",
-        ]
-        .map(|path| checkout().join(path)),
-    );
-    let main: String = runners.map(|path| std::fs::read_to_string(path).expect("a source")).collect();
+    let runners = ["conformance", "faulty", "interop"].map(|suite| rust_files(&checkout().join("tests").join(suite)));
+    let sources: String =
+        runners.iter().flatten().map(|path| std::fs::read_to_string(path).expect("a source")).collect();
 
-    // A runner names either the script itself, or the service in `test_<service>_….py`.
-    let runs = |script: &str| {
-        let service = script.trim_start_matches("test_").split('_').next().unwrap_or_default();
-        main.contains(&format!("\"{script}\"")) || main.contains(&format!("scenarios(\"{service}\""))
-    };
+    // A runner names the file, or lists it in `scripts!` without its extension.
+    let code = sources.lines().filter(|line| !line.trim_start().starts_with("//"));
+    let words: Vec<&str> = code.flat_map(|line| line.split(|c: char| !c.is_alphanumeric() && c != '_')).collect();
+    let runs = |script: &str| words.contains(&script.trim_end_matches(".py"));
 
     let entries = std::fs::read_dir(checkout().join("tests/python")).expect("the scripts");
     let names = entries.map(|entry| entry.expect("an entry").file_name().to_string_lossy().into_owned());

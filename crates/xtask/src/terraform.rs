@@ -9,7 +9,7 @@ use std::process::Command;
 pub const PLUGINS_VARIABLE: &str = "TF_PLUGIN_DIR";
 
 /// The prefix of the names of the tests that run Terraform.
-pub const TESTS: &str = "programs::terraform_applies_";
+pub const TESTS: &str = "programs::terraform::";
 
 /// Terraform's own places for plugins, below the home directory or absolute.
 const USUAL_DIRECTORIES: [&str; 4] = [
