@@ -1,4 +1,4 @@
-//! A new cluster of one node, with an open vault and an in-memory recorder.
+//! A new cluster of one node at the newest feature level, with an open vault and an in-memory recorder.
 
 use crate::caller::TestIdentities;
 use crate::open_vault;
@@ -11,7 +11,7 @@ use futures::executor::block_on;
 use operation::Host;
 use state_machine::cluster::{Birth, ClusterRecord};
 use state_machine::testing::Tables;
-use state_machine::{Machine, Region, RequestId, Timestamp};
+use state_machine::{Machine, Region, RequestId, Timestamp, feature_level};
 use std::sync::Arc;
 
 /// The creation time of the cluster. It is long before the tests begin, because apply's time never goes back and tests
@@ -85,6 +85,7 @@ pub fn bootstrapped() -> Tables {
 }
 
 fn bootstrap_command(region: &str) -> Birth {
-    let cluster = ClusterRecord { region: region.to_owned(), ..ClusterRecord::default() };
+    let feature_level = feature_level::newest();
+    let cluster = ClusterRecord { region: region.to_owned(), feature_level, ..ClusterRecord::default() };
     Birth { cluster: Some(cluster), keyring: None }
 }

@@ -263,11 +263,16 @@ impl<S> TestService<S> {
         self.commit(|writes| writes.put_message(cluster::record_row(), &record));
     }
 
-    /// Raises the cluster to the newest feature level. It starts at the first one, like a cluster during its upgrade from 0.1.0.
-    pub fn finish_upgrade(&self) {
+    /// Puts the cluster at an older feature level, like one whose upgrade is not finished. It starts at the newest.
+    pub fn set_feature_level(&self, feature_level: u32) {
         let bootstrapped = cluster::record(&self.tables()).expect("the cluster is bootstrapped");
-        let record = ClusterRecord { feature_level: state_machine::feature_level::newest(), ..bootstrapped };
+        let record = ClusterRecord { feature_level, ..bootstrapped };
         self.commit(|writes| writes.put_message(cluster::record_row(), &record));
+    }
+
+    /// Returns the cluster to the newest feature level.
+    pub fn finish_upgrade(&self) {
+        self.set_feature_level(state_machine::feature_level::newest());
     }
 
     /// Sets a quota of the calling account.

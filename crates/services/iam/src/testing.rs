@@ -17,7 +17,7 @@ use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use crypto::Vault;
 use operation::{Call, Host, Service as _};
-use state_machine::cluster::{Birth, ClusterRecord};
+use state_machine::cluster::{self, Birth, ClusterRecord};
 use state_machine::testing::{Local, Tables};
 use state_machine::{
     AccountId, Key, Machine, Partition, Region, Replica as _, RequestId, Table, Timestamp, View, Writes, access_version,
@@ -120,11 +120,20 @@ impl Cluster {
 
         let default_account = "000000000000".to_owned();
         let region = region().to_string();
-        let cluster = Some(ClusterRecord { dev, default_account, region, ..ClusterRecord::default() });
+        let feature_level = state_machine::feature_level::newest();
+        let cluster = Some(ClusterRecord { dev, default_account, region, feature_level, ..ClusterRecord::default() });
         let birth = Birth { cluster, keyring: None };
         let bootstrapped = state_machine::propose(&*local, RequestId([1; 16]), vec![], birth).await;
         assert!(matches!(bootstrapped, Ok(Ok(_))), "{bootstrapped:?}");
         Self { iam: iam(&local, Arc::new(open_vault())), local }
+    }
+
+    /// Puts the cluster at another feature level. It starts at the newest.
+    pub fn set_feature_level(&self, feature_level: u32) {
+        let bootstrapped = cluster::record(&*self.local.local()).expect("the cluster is bootstrapped");
+        let mut writes = Writes::new();
+        writes.put_message(cluster::record_row(), &ClusterRecord { feature_level, ..bootstrapped });
+        self.local.commit(&writes);
     }
 
     /// Runs an operation as the root user of `owner`, which a development cluster accepts. Errors are returned as text.

@@ -437,7 +437,6 @@ mod tests {
     #[test]
     fn a_restored_key_without_its_imported_material_is_pending_import() {
         let test = TestKms::new();
-        test.finish_upgrade();
         let never_imported = test.create_external_key(KeySpec::SymmetricDefault, KeyUsageType::EncryptDecrypt);
         check_restored_state(&test, &never_imported, KeyState::PendingImport);
 

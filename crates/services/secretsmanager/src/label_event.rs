@@ -48,6 +48,7 @@ mod tests {
     #[test]
     fn label_events_need_the_feature_level() {
         let test = TestSecrets::new();
+        test.set_feature_level(state_machine::feature_level::LABEL_EVENTS - 1);
         test.create("before", "1");
         test.finish_upgrade();
         test.create("after", "1");

@@ -64,7 +64,9 @@ mod tests {
         Arc::make_mut(&mut call.caller).inherited_origin = Some(access::Origin::person("ann"));
 
         let authority = testkit::TestCluster::new(&[]).host().authority;
-        let mut tables = crate::tests::TestSecrets::new().tables();
+        let test = crate::tests::TestSecrets::new();
+        test.set_feature_level(feature_level::FIRST);
+        let mut tables = test.tables();
         for (level, expected) in [(2, (false, false)), (3, (true, false)), (4, (true, true))] {
             let raised = RaiseFeatureLevel { level }.apply(call.received_at, &tables).expect("the next level");
             tables.commit(&raised.writes);

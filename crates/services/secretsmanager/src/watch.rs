@@ -194,7 +194,6 @@ mod tests {
     #[test]
     fn changes_come_in_order_by_prefix_name_or_arn() {
         let test = TestSecrets::new();
-        test.finish_upgrade();
         test.create("app/old", "1");
         let begin = test.run(run, request(&[], Some(""), None)).expect("answered").position;
         let first = test.create("app/a", "1");

@@ -304,7 +304,6 @@ fn a_certificate_is_renewed_when_its_server_advises_it() {
         servers.orders.lock().expect("a lock").len()
     };
 
-    test.finish_upgrade();
     advise(renew_in(100 * DAY));
     let arn = request(&test, "DNS");
     test.pass_millis(1_000);
@@ -355,8 +354,8 @@ fn a_request_with_the_token_and_names_of_an_earlier_one_is_a_retry() {
 fn deleting_a_certificate_keeps_the_token_of_a_newer_one() {
     for is_upgraded in [false, true] {
         let (test, _) = with_acme_issuer();
-        if is_upgraded {
-            test.finish_upgrade();
+        if !is_upgraded {
+            test.set_feature_level(state_machine::feature_level::FIRST);
         }
         let body = json!({"DomainName": "example.com", "ValidationMethod": "DNS", "IdempotencyToken": "t"});
         let request = || test.acm(ACCOUNT, "RequestCertificate", body.clone()).expect("requested");
@@ -456,8 +455,10 @@ fn an_issuer_that_fails_is_asked_again_soon_and_then_less_often() {
 
 #[test]
 fn during_an_upgrade_the_validation_domain_is_no_wildcard() {
-    // Without `finish_upgrade`, the cluster is at the first feature level. Option 1 is that of "*.example.com".
     let (test, _) = with_mail_server();
+    test.set_feature_level(state_machine::feature_level::FIRST);
+
+    // Option 1 is that of "*.example.com".
     let arn = request(&test, "EMAIL");
     assert_eq!(described(&test, &arn)["DomainValidationOptions"][1]["ValidationDomain"], "example.com");
 }
@@ -465,7 +466,6 @@ fn during_an_upgrade_the_validation_domain_is_no_wildcard() {
 #[test]
 fn owners_of_domains_approve_by_e_mail() {
     let (test, servers) = with_mail_server();
-    test.finish_upgrade();
     let arn = request(&test, "EMAIL");
     assert_eq!(described(&test, &arn)["DomainValidationOptions"][1]["ValidationDomain"], "*.example.com");
     test.pass_millis(0);

@@ -23,6 +23,7 @@ struct Fixture {
 impl Fixture {
     fn before_upgrade() -> Self {
         let test = TestPca::new();
+        test.set_feature_level(state_machine::feature_level::CERTIFICATE_EXPIRY - 1);
         let arn = test.root();
         let root = test.service().authority(&test.tables(), &cluster::region(&test.tables()), &arn).expect("created");
         Self { test, root }

@@ -23,8 +23,6 @@ impl TwoRegions {
     fn new() -> Self {
         let regions = Arc::<TestRegions>::default();
         let [us, eu] = [US, EU].map(|region| TestPca::in_region(region, &regions));
-        us.finish_upgrade();
-        eu.finish_upgrade();
         let primary = us.root();
         Self { regions, us, eu, replica: primary.replace(US, EU), primary }
     }

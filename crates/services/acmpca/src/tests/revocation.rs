@@ -78,6 +78,7 @@ fn apply_renaming(test: &TestPca, root: &str) -> Result<(), PcaError> {
 #[test]
 fn from_the_feature_level_on_apply_rejects_another_subject_after_an_issue() {
     let test = TestPca::new();
+    test.set_feature_level(3);
     let root = root_with_ocsp(&test);
     test.issue(&root, &csr("a"), "EndEntityCertificate", json!({})).expect("issued");
     assert_eq!(apply_renaming(&test, &root), Ok(()), "as on a node of 0.3.0");
@@ -90,7 +91,6 @@ fn from_the_feature_level_on_apply_rejects_another_subject_after_an_issue() {
 #[test]
 fn an_authority_without_lists_and_ocsp_can_change_its_subject() {
     let test = TestPca::new();
-    test.finish_upgrade();
     let root = test.root();
     test.issue(&root, &csr("a"), "EndEntityCertificate", json!({})).expect("issued");
     assert_eq!(apply_renaming(&test, &root), Ok(()));

@@ -7,7 +7,7 @@ use access::Caller;
 use proto::iam::v1::DeleteOpenIdConnectProviderRequest;
 use proto::sign_in::v1::*;
 use proto::sts::v1::{AssumeRoleRequest, Credentials};
-use state_machine::feature_level::{self, RaiseFeatureLevel};
+use state_machine::feature_level;
 use state_machine::testing::Local;
 use state_machine::{Outcome, Proposal, Replica, Unavailable, View};
 use std::sync::Arc;
@@ -38,17 +38,9 @@ async fn connect(cluster: &Cluster, client_id: &str) {
     cluster.run(OWNER, provider::put, request).await.expect("connected");
 }
 
-// An upgraded cluster with the client `c`. Each role trusts the group of its name, but `chained` trusts everybody.
+// A cluster with the client `c`. Each role trusts the group of its name, but `chained` trusts everybody.
 async fn cluster() -> Cluster {
     let cluster = Cluster::development().await;
-
-    // Before the upgrade, the operations are rejected.
-    let request = RevokeSessionsRequest { person: Some("ann".to_owned()), role_name: None };
-    let early = cluster.run(OWNER, sessions::revoke, request).await;
-    assert!(early.is_err_and(|error| error.ends_with("Finish the upgrade first.")));
-    let raise = RaiseFeatureLevel { level: feature_level::SINGLE_SIGN_ON };
-    cluster.iam.propose(raise).await.expect("upgraded");
-
     for (account, name) in [(OWNER, "dev"), (OWNER, "ops"), (OTHER, "dev")] {
         cluster.put_provider(account, PROVIDER);
         cluster.put_role(account, name, &trust(account, name));
@@ -288,15 +280,19 @@ impl Replica for FailingWrites {
     }
 }
 
-async fn cluster_that_records_people() -> Cluster {
-    let cluster = cluster().await;
-    cluster.iam.propose(RaiseFeatureLevel { level: feature_level::KNOWN_PEOPLE }).await.expect("upgraded");
-    cluster
+#[tokio::test]
+async fn revocations_need_their_feature_level() {
+    let cluster = Cluster::development().await;
+    cluster.set_feature_level(feature_level::SINGLE_SIGN_ON - 1);
+
+    let request = RevokeSessionsRequest { person: Some("ann".to_owned()), role_name: None };
+    let early = cluster.run(OWNER, sessions::revoke, request).await;
+    assert!(early.is_err_and(|error| error.ends_with("Finish the upgrade first.")));
 }
 
 #[tokio::test]
 async fn a_sign_in_fails_if_the_person_cannot_be_recorded() {
-    let mut cluster = cluster_that_records_people().await;
+    let mut cluster = cluster().await;
     assert!(finish(&cluster, "Ann", "Bob").await.is_ok());
 
     let iam = Arc::get_mut(&mut cluster.iam).expect("no call is running");
@@ -306,7 +302,7 @@ async fn a_sign_in_fails_if_the_person_cannot_be_recorded() {
 
 #[tokio::test]
 async fn revoking_oneself_also_ends_the_sessions_of_an_earlier_address() {
-    let cluster = cluster_that_records_people().await;
+    let cluster = cluster().await;
     // Both sign-ins have the same subject.
     let earlier = Chain::new(&cluster, "Anna").await;
     let current = Chain::new(&cluster, "Ann").await;
@@ -320,7 +316,7 @@ async fn revoking_oneself_also_ends_the_sessions_of_an_earlier_address() {
 
 #[tokio::test]
 async fn listing_people_needs_the_permission_to_revoke_and_ends_nothing() {
-    let cluster = cluster_that_records_people().await;
+    let cluster = cluster().await;
     let ann = Chain::new(&cluster, "Ann").await;
     let request = ListSignedInPeopleRequest::default().with_person("ann@EXAMPLE.com");
 
@@ -354,7 +350,7 @@ fn device_client(cluster: &Cluster) -> String {
 
 #[tokio::test]
 async fn a_device_client_stays_until_it_is_replaced_or_removed() {
-    let cluster = cluster_that_records_people().await;
+    let cluster = cluster().await;
     put_device_client(&cluster, "tv", Some("hidden")).await.expect("added");
     connect(&cluster, "c").await;
     put_device_client(&cluster, "tv", None).await.expect("unchanged");

@@ -3,8 +3,7 @@
 use super::{Client, allow, check};
 use expect_test::expect;
 use serde_json::{Value, json};
-use state_machine::cluster::{self, ClusterRecord};
-use state_machine::{Replica as _, Writes, feature_level};
+use state_machine::feature_level;
 use std::time::Duration;
 
 #[test]
@@ -249,6 +248,7 @@ fn quotas_are_those_of_aws() {
 #[test]
 fn grants_have_their_own_limit_from_their_feature_level_on() {
     let mut client = Client::new();
+    client.cluster.set_feature_level(feature_level::GRANTS_COUNTED_APART - 1);
     client.as_root("CreateUser", json!({"UserName": "ann"})).expect("created");
     client.as_root("CreateGroup", json!({"GroupName": "ann"})).expect("created");
 
@@ -271,14 +271,7 @@ fn grants_have_their_own_limit_from_their_feature_level_on() {
     };
     assert_eq!(fill(&mut client, "User", "/lockstep-access/"), "10, PoliciesPerUser: 10");
 
-    let record = cluster::record(&*client.cluster.local.local()).expect("the cluster is bootstrapped");
-    let mut writes = Writes::new();
-    writes.put_message(
-        cluster::record_row(),
-        &ClusterRecord { feature_level: feature_level::GRANTS_COUNTED_APART, ..record },
-    );
-    client.cluster.local.commit(&writes);
-
+    client.cluster.set_feature_level(feature_level::GRANTS_COUNTED_APART);
     assert_eq!(fill(&mut client, "User", "/lockstep-access/"), "90, GrantsPerUser: 100");
     assert_eq!(fill(&mut client, "User", "/"), "10, PoliciesPerUser: 10");
     assert_eq!(fill(&mut client, "Group", "/lockstep-access/"), "10, PoliciesPerGroup: 10");

@@ -87,12 +87,10 @@ pub(crate) fn after_move(view: &dyn View, alias: &AliasRecord, target_key_id: &s
 mod tests {
     use super::*;
     use crate::tests::{ACCOUNT, TestKms};
-    use state_machine::cluster::{self, ClusterRecord};
 
     fn at_level(feature_level: u32) -> TestKms {
         let test = TestKms::new();
-        let record = ClusterRecord { feature_level, ..cluster::record(&test.tables()).unwrap_or_default() };
-        test.commit(|writes| writes.put_message(cluster::record_row(), &record));
+        test.set_feature_level(feature_level);
         test
     }
 

@@ -200,6 +200,8 @@ fn a_replica_with_its_material_can_become_the_primary_key() {
 fn long_hmac_material_needs_the_feature_level_of_each_region() {
     let us = TestKms::new();
     let eu = us.in_region(EU);
+    us.set_feature_level(state_machine::feature_level::LONG_MAC_KEYS - 1);
+    eu.set_feature_level(state_machine::feature_level::LONG_MAC_KEYS - 1);
     let key = external_key(&us, KeySpec::Hmac256, KeyUsageType::GenerateVerifyMac);
     // 0.3.0 would take material of this length for that of HMAC_512.
     let material = [1; 64];

@@ -25,17 +25,16 @@ fn grant(key: &str) -> Value {
     })
 }
 
-/// A cluster at the newest feature level, and the ARN of a key.
-fn upgraded() -> (TestKms, String) {
+/// A cluster, and the ARN of a key.
+fn with_key() -> (TestKms, String) {
     let test = TestKms::new();
-    test.finish_upgrade();
     let key = test.describe(&test.create_key()).arn.expect("named");
     (test, key)
 }
 
 #[test]
 fn a_grant_permits_its_service_for_its_resource_until_the_service_retires_it() {
-    let (test, key) = upgraded();
+    let (test, key) = with_key();
     let encrypt = |call, value| {
         let body = json!({"KeyId": key, "Plaintext": "eA==", "EncryptionContext": {"a": value}});
         run(&test, call, "Encrypt", body).is_ok()
@@ -66,7 +65,7 @@ fn a_grant_permits_its_service_for_its_resource_until_the_service_retires_it() {
 
 #[test]
 fn a_source_arn_limits_a_grant_to_an_account() {
-    let (test, key) = upgraded();
+    let (test, key) = with_key();
     let constraints = json!({"SourceArn": SOURCE});
     let body =
         json!({"KeyId": key, "GranteePrincipal": OTHER_ACCOUNT, "Operations": ["Encrypt"], "Constraints": constraints});
@@ -78,7 +77,7 @@ fn a_source_arn_limits_a_grant_to_an_account() {
 
 #[test]
 fn listings_find_the_grants_of_a_service_and_policies_see_them() {
-    let (test, key) = upgraded();
+    let (test, key) = with_key();
     let keys = ["kms:GranteeServicePrincipal", "kms:RetiringServicePrincipal", "kms:GrantConstraintSourceArn"];
     let asked =
         test.asked(&keys, || drop(run(&test, test.call(ACCOUNT), "CreateGrant", grant(&key)).expect("created")));

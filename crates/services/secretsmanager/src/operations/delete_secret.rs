@@ -492,6 +492,7 @@ mod tests {
     #[test]
     fn a_second_deletion_changes_nothing_and_needs_the_feature_level() {
         let test = TestSecrets::new();
+        test.set_feature_level(feature_level::REPEATED_DELETIONS - 1);
         test.create("a", "1");
         let first = test.run(run, request(None, None)).expect("marked");
         let marked = test.record("a");

@@ -192,7 +192,6 @@ mod tests {
     /// The secret `a`, whose previous version is [`TOKEN`].
     fn two_versions() -> TestSecrets {
         let test = TestSecrets::new();
-        test.finish_upgrade();
         test.create("a", "leaked");
         test.put("a", TOKEN_2, "new");
         test

@@ -37,6 +37,7 @@ mod tests {
     #[test]
     fn authors_are_stored_after_the_upgrade_and_survive_a_change_of_the_key() {
         let test = TestSecrets::new();
+        test.set_feature_level(state_machine::feature_level::VERSION_AUTHORS - 1);
         test.create("a", "1");
         test.finish_upgrade();
         let policy = r#"{"Statement": {"Effect": "Allow", "Action": "*", "Resource": "*"}}"#;

@@ -309,7 +309,6 @@ mod tests {
     #[test]
     fn a_condition_is_not_decided_by_the_tables_of_a_lagging_node() {
         let test = TestSecrets::new();
-        test.finish_upgrade();
         test.create("a", "1");
         let first = test.record("a").expect("created").versions[0].version_id.clone();
         test.freeze_local();

@@ -28,7 +28,6 @@ impl Pair {
     /// The replica's key allows nothing to the primary secret's account.
     fn with_closed_key() -> Self {
         let test = TestSecrets::new();
-        test.finish_upgrade();
         let key = test.kms_in(OTHER_ACCOUNT, "CreateKey", json!({}))["KeyMetadata"]["Arn"].clone();
         let pair = Self { primary: test.create("a", "1"), test, replica: String::new(), key };
         Self { replica: pair.create_replica("b", &pair.primary), ..pair }

@@ -32,14 +32,6 @@ impl TwoRegions {
         Self { regions, us, eu }
     }
 
-    /// At the newest feature level. [`Self::new`] is at the first one, like a cluster during its upgrade from 0.1.0.
-    fn upgraded() -> Self {
-        let two = Self::new();
-        two.us.finish_upgrade();
-        two.eu.finish_upgrade();
-        two
-    }
-
     /// With a replica.
     fn replicated() -> Self {
         let two = Self::new();
@@ -525,7 +517,7 @@ fn assert_after_outage(two: &TwoRegions, status_part: &str, value: &str) {
 
 #[test]
 fn a_region_that_was_down_authorizes_the_caller_when_it_is_back() {
-    let two = TwoRegions::upgraded();
+    let two = TwoRegions::new();
     two.eu.create("a", "other");
     overwrite_during_outage(&two, UNRELATED_RESOURCE);
     assert_after_outage(&two, "InSync", "1");
@@ -533,7 +525,7 @@ fn a_region_that_was_down_authorizes_the_caller_when_it_is_back() {
 
 #[test]
 fn a_region_that_was_down_rejects_a_denied_caller() {
-    let two = TwoRegions::upgraded();
+    let two = TwoRegions::new();
     let protected = two.eu.create("a", "other");
     overwrite_during_outage(&two, &protected);
     assert_after_outage(&two, "with an explicit deny in an identity-based policy", "other");
@@ -541,7 +533,7 @@ fn a_region_that_was_down_rejects_a_denied_caller() {
 
 #[test]
 fn a_caller_who_is_deleted_during_an_outage_overwrites_nothing() {
-    let two = TwoRegions::upgraded();
+    let two = TwoRegions::new();
     two.eu.create("a", "other");
     let user = overwrite_during_outage(&two, UNRELATED_RESOURCE);
     two.us.delete_principal(&user);
@@ -562,7 +554,7 @@ fn during_an_upgrade_the_caller_is_checked_at_once_and_not_stored() {
 
 #[test]
 fn no_secret_is_replaced_but_the_one_that_was_authorized() {
-    let two = TwoRegions::upgraded();
+    let two = TwoRegions::new();
     two.eu.create("a", "authorized");
     // Build a command that overwrites `a` in EU. Its source has no versions, so the command needs no values.
     call(&two.us, "CreateSecret", json!({"Name": "empty", "AddReplicaRegions": [{"Region": EU}]})).expect("made");
@@ -586,7 +578,6 @@ fn no_secret_is_replaced_but_the_one_that_was_authorized() {
 #[test]
 fn destroy_secret_version_fails_until_the_replica_has_confirmed_it() {
     let two = TwoRegions::replicated();
-    two.us.finish_upgrade();
     put(&two.us, TOKEN_2, "2");
     two.settle();
 

@@ -98,6 +98,7 @@ fn prepare_command(test: &TestSsm, request: PutParameterRequest) -> PutParameter
 #[test]
 fn an_overwrite_without_a_key_does_not_undo_a_concurrent_change_of_the_key() {
     let test = TestSsm::new();
+    test.set_feature_level(INHERITED_KEY_LEVEL - 1);
     test.put("/a", Public::SecureString, "1");
     let before_upgrade = prepare_command(&test, overwrite("/a", "2"));
     assert!(!before_upgrade.inherited.expect("an overwrite").key_id, "older nodes would ignore the flag");
