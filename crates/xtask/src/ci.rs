@@ -19,11 +19,12 @@ use std::process::Command;
 use std::time::Duration;
 
 /// The tests of the second tier that guard against a stale read, a lost key and a way past a Deny: conformance with its sweeps,
-/// chaos, forks and the simulation's deposed leader. Golden data is in the first tier.
+/// golden data, chaos, forks, and the simulation's seeds and deposed leader.
 const REQUIRED: &str = "(binary_id(tests::conformance) & not test(/^programs::/)) \
+    | (binary_id(tests::cluster) & test(/^(recorded|legacy)::/)) \
     | binary_id(tests::chaos) \
     | (binary_id(tests::faulty) & test(/^forks::/)) \
-    | (binary_id(simulation::simulate) & test(/^stale_reads_/))";
+    | (binary_id(simulation::simulate) & test(/^(a_seed|stale_reads)_/))";
 
 /// Runs the command.
 pub fn ci(arguments: &[String], summary: &mut Summary) -> Result<()> {

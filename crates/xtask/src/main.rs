@@ -62,9 +62,9 @@ use summary::Summary;
 const USAGE: &str = "\
 cargo xtask <command>
   dev [options]      build, then start a cluster of three zones on loopback (options: lockstep dev --help)
-  test               the first tier of tests: units, conformance, golden data, a kill, a partition, a few seeds
+  test               the first tier of tests: all unit tests, and three nodes with AWS's SDK, with gRPC, and with a leader kill
   test OPTIONS       the tests of both tiers that options of cargo test select (-p kms; --test cluster keyring), or nextest's -E
-  verify             lint, the first tier, and the second: clusters, chaos, other people's clients and servers
+  verify             lint, the first tier, and the second: conformance, golden data, clusters, chaos, other people's clients and servers
   ci --deadline T    verify, until this Unix time: the most important tests always run, and it names the others that did not
   times [--write]    prints the slowest tests of this machine's runs (--write: updates the times that a new machine plans with)
   soak [options]     the third tier, from where it last stopped: full chaos, crash points, planted bugs, seeds, fuzzing, upgrades

@@ -1,6 +1,5 @@
 //! Runs a selection of tests with nextest, after building and fetching what they need.
 
-use crate::builds::Build;
 use crate::environment::{cargo_for_tests, checkout, from_pypi, run, scratch, target};
 use crate::prerequisites::Prerequisite;
 use crate::selection::Selection;
@@ -54,7 +53,9 @@ pub fn run_tests(selection: &Selection, variables: &[(&str, &Path)], summary: &m
     let mut tests = summary.step("build", || list(selection))?;
     let mut command = nextest("run")?;
     let needed: BTreeSet<Prerequisite> = tests.iter().flat_map(Prerequisite::of).collect();
-    summary.step("programs for the tests", || needed.iter().try_for_each(|needed| needed.provide(&mut command)))?;
+    summary.step("programs for the tests", || {
+        needed.iter().try_for_each(|needed| needed.provide_from(selection.build(), &mut command))
+    })?;
 
     let mut filter = "all()".to_owned();
     if leave_out_missing_terraform(&mut tests, summary) {
@@ -68,7 +69,7 @@ pub fn run_tests(selection: &Selection, variables: &[(&str, &Path)], summary: &m
     fs::write(&configuration, configuration_of_run(&report, &tests, &Times::load()?))?;
     command.arg(format!("--tool-config-file=xtask:{}", configuration.display()));
 
-    command.envs(Build::Test.variables()?).envs(seed_variables(&checkout())).envs(variables.iter().copied());
+    command.envs(selection.build().variables()?).envs(seed_variables(&checkout())).envs(variables.iter().copied());
     command.envs(scratch().map(|directory| ("TMPDIR", directory))).env("NEXTEST_TEST_THREADS", threads());
     command.args(&selection.run_options).args(selection.arguments(&filter));
     let outcome = summary.step(&format!("run of {} tests", tests.len()), || run(&mut command));

@@ -62,7 +62,6 @@ impl Prerequisite {
     /// Returns what the tests of the first tier need in a suite.
     fn of_first_tier(suite: &str) -> &'static [Self] {
         match suite {
-            "simulation::simulate" => &[Simulator],
             "tests::conformance" | "tests::cluster" => &[Program, Python],
             _ if suite.starts_with("tests::") => &[Program],
             _ => &[],
@@ -73,6 +72,7 @@ impl Prerequisite {
     fn of_second_tier(test: &Test) -> &'static [Self] {
         match test.suite.as_str() {
             "keystore" => &[SecurityModule],
+            "simulation::simulate" => &[Simulator],
             "tests" | "tests::chaos" => &[Networks],
             "tests::cluster" => &[Networks, SecurityModule],
             "tests::faulty" if test.name.starts_with("forks::") => &[OtherPrograms, Networks],
@@ -102,10 +102,15 @@ impl Prerequisite {
 
     /// Builds or fetches it, and names it in the variables of `tests`.
     pub fn provide(self, tests: &mut Command) -> Result<()> {
+        self.provide_from(Build::Test, tests)
+    }
+
+    /// Like [`Self::provide`], with our own programs from this build.
+    pub fn provide_from(self, build: Build, tests: &mut Command) -> Result<()> {
         match self {
-            Program => return Build::Test.compile(&["lockstep"]),
-            OtherPrograms => return Build::Test.compile(&["lockstep-faulty", "xtask"]),
-            Simulator => return Build::Test.compile(&["simulate"]),
+            Program => return build.compile(&["lockstep"]),
+            OtherPrograms => return build.compile(&["lockstep-faulty", "xtask"]),
+            Simulator => return build.compile(&["simulate"]),
             Python => tests.env(python::VARIABLE, python::with_aws_clients()?),
             Networks => tests.envs(debian_tools::fetch(NETWORKS)?),
             SecurityModule => tests.envs(softhsm::fetch()?),

@@ -6,7 +6,7 @@ use anyhow::{Context as _, Result};
 /// Packages whose tests need features or programs of the whole workspace.
 const NEED_WORKSPACE: [&str; 2] = ["simulation", "tests"];
 /// The package that gives all others the features of the whole workspace, so that they share its compiled dependencies.
-pub const WORKSPACE_FEATURES: &str = "workspace-features";
+const WORKSPACE_FEATURES: &str = "workspace-features";
 
 /// Which tests run, and how.
 #[derive(Debug, Default)]
@@ -23,6 +23,8 @@ pub struct Selection {
     harness_options: Vec<String>,
     /// Options that only `nextest run` takes.
     pub run_options: Vec<String>,
+    /// True if [`Build::Quick`] has all of the tests.
+    is_quick: bool,
     /// True if the tests are only built and listed.
     pub only_lists: bool,
 }
@@ -64,6 +66,22 @@ impl Selection {
         [&self.cargo_options, &self.packages, &self.filters, &self.harness_options].iter().all(|list| list.is_empty())
     }
 
+    /// Returns true if it names packages, and they can be built without the others.
+    pub fn is_of_single_packages(&self) -> bool {
+        !self.packages.is_empty() && !self.packages.iter().any(|name| NEED_WORKSPACE.contains(&name.as_str()))
+    }
+
+    /// Uses the build of development clusters, which lacks the suites of the second tier.
+    pub fn quick(mut self) -> Self {
+        self.is_quick = true;
+        self
+    }
+
+    /// Returns the build of the tests, and of the programs that they start.
+    pub fn build(&self) -> Build {
+        if self.is_quick { Build::Quick } else { Build::Test }
+    }
+
     /// Returns true if an option `--test` names this target.
     pub fn names_target(&self, target: &str) -> bool {
         let words: Vec<&str> = self.cargo_options.iter().flat_map(|option| option.split('=')).collect();
@@ -88,14 +106,15 @@ impl Selection {
         filters.push(filter.to_owned());
 
         // Named packages are built alone. If one needs the whole workspace, a filter selects their tests instead.
-        let mut arguments: Vec<String> = Build::Test.options().iter().map(ToString::to_string).collect();
-        if self.packages.iter().any(|name| NEED_WORKSPACE.contains(&name.as_str())) {
-            filters.push(format!("package({})", self.packages.join(") | package(")));
-        } else if !self.packages.is_empty() {
+        let mut arguments: Vec<String> = self.build().packages().iter().map(ToString::to_string).collect();
+        if self.is_of_single_packages() {
             let packages = self.packages.iter().map(String::as_str).chain([WORKSPACE_FEATURES]);
             arguments = packages.map(|name| format!("--package={name}")).collect();
+        } else if !self.packages.is_empty() {
+            filters.push(format!("package({})", self.packages.join(") | package(")));
         }
 
+        arguments.push(format!("--cargo-profile={}", self.build().profile()));
         arguments.push(format!("--filterset=({})", filters.join(") & (")));
         arguments.extend(self.build_options.iter().chain(&self.cargo_options).cloned());
         arguments.push("--".to_owned());
@@ -112,17 +131,19 @@ mod tests {
     fn options_of_cargo_test_become_those_of_nextest() {
         for (given, selecting, running) in [
             ("--no-faulty --lib stages", "BUILD --filterset=(x) --lib stages --", ""),
-            ("-p kms -- a --skip=b", "--package=kms --package=workspace-features --filterset=(x) -- a --skip b", ""),
+            (
+                "-p kms -- a --skip=b",
+                "--package=kms --package=workspace-features --cargo-profile=test --filterset=(x) -- a --skip b",
+                "",
+            ),
             ("-p kms --package=tests", "BUILD --filterset=(x) & (package(kms) | package(tests)) --", ""),
             ("-E a|b -- --test-threads 1", "BUILD --filterset=(a|b) & (x) --", "--test-threads=1"),
             ("--test a -- b --ignored --nocapture", "BUILD --filterset=(x) --test a -- b --ignored", "--no-capture"),
         ] {
             let words: Vec<String> = given.split(' ').map(str::to_owned).collect();
             let selection = Selection::parse(&words).unwrap();
-            assert_eq!(
-                selection.arguments("x").join(" "),
-                selecting.replace("BUILD", &Build::Test.options().join(" "))
-            );
+            let build = format!("{} --cargo-profile=test", Build::Test.packages().join(" "));
+            assert_eq!(selection.arguments("x").join(" "), selecting.replace("BUILD", &build));
             assert_eq!(selection.run_options.join(" "), running);
         }
         assert!(Selection::parse(&["--locked".to_owned()]).unwrap().is_everything());

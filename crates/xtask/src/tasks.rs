@@ -15,8 +15,8 @@ const ACTIONLINT: &str = "actionlint=1.7.12";
 
 /// Builds the program and runs `lockstep dev`.
 pub fn dev(arguments: &[String]) -> Result<()> {
-    Build::Test.compile(&["lockstep"]).context("the build failed; it needs a C++ compiler, and Python with venv")?;
-    run(Command::new(Build::Test.path("lockstep")?).arg("dev").args(arguments))
+    Build::Quick.compile(&["lockstep"]).context("the build failed; it needs a C++ compiler, and Python with venv")?;
+    run(Command::new(Build::Quick.path("lockstep")?).arg("dev").args(arguments))
 }
 
 /// Prints the variables for plain `cargo`. With `--release`, they name the RocksDB of packages.

@@ -11,8 +11,7 @@ use crate::{coverage, tasks};
 use anyhow::{Context as _, Result, bail, ensure};
 use std::path::{Path, PathBuf};
 
-const VERIFY: &str =
-    "`cargo xtask verify`: linters, the other cluster and chaos tests, other people's clients and servers";
+const VERIFY: &str = "`cargo xtask verify`: linters, conformance, golden data, cluster and chaos tests, simulations, other people's clients and servers";
 const SOAK: &str = "`cargo xtask soak`: full chaos, every crash point and planted bug, many seeds, fuzzing, upgrades";
 /// The test targets of `cargo xtask interop`.
 const INTEROP: [&str; 2] = ["interop", "incidents"];
@@ -27,7 +26,10 @@ pub fn test(arguments: &[String], summary: &mut Summary) -> Result<()> {
     if selection.is_everything() {
         summary.omit(VERIFY);
         summary.omit(SOAK);
-        selection = selection.matching(FIRST_TIER);
+        selection = selection.matching(FIRST_TIER).quick();
+    } else if selection.is_of_single_packages() {
+        summary.omit("the tests of other packages");
+        selection = selection.quick();
     } else if !INTEROP.iter().any(|target| selection.names_target(target)) {
         // A name filter that happens to match an interop test must not fetch that suite's servers.
         summary.omit("tests that the arguments do not select, and those of `cargo xtask interop`");
