@@ -40,7 +40,7 @@ pub(crate) use reload::LiveConfig;
 pub use rotation::RotationFunction;
 pub use seal::{KmsSeal, SealConfig, Seals};
 pub use value::ConfigError;
-pub(crate) use value::{check_address, check_admission};
+pub(crate) use value::{check_address, require_dns_label};
 
 use crate::base::limits;
 use keystore::SecurityModule;
@@ -49,7 +49,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Map;
 use state_machine::Region;
 use std::path::{Path, PathBuf};
-use value::{invalid_value, is_url, require_absolute, require_dns_label};
+use value::{invalid_value, is_url, require_absolute};
 
 /// Options that may differ between the nodes of a cluster.
 const OWN_OPTIONS: [&str; 14] = [

@@ -21,11 +21,14 @@ use crate::state::keys::seal::GivenShares;
 use crate::state::member::Member;
 use crate::state::{soft_policies, succession};
 use crate::tasks::cluster::sites::kept_history;
+use crate::tasks::disaster_recovery::backup::inheritance;
+use crate::tasks::disaster_recovery::backup::supersession;
 use crate::tasks::disaster_recovery::new_material::WithStandby;
 use crate::tasks::hosting::services;
 use crate::tasks::identities::accounts::{closure, dependents};
 use crate::tasks::identities::identity_copy;
 use crate::tasks::security::audit_upkeep::deliver;
+use crate::tasks::security::shares_mac;
 use crate::{Config, DataDirectory, NodeError};
 use ::recovery::progress::Stages;
 use access::Authority;
@@ -155,12 +158,12 @@ impl Supervisor {
     /// Reports what a recovery on this node keeps and loses.
     pub(crate) async fn plan_recovery(&self) -> Result<(&Arc<Member>, RecoveryPlan), NodeError> {
         let member = self.member().ok_or_else(|| NodeError::Refused(self.without_member()))?;
-        member.reject_second_recovery(&self.config()).await?;
+        supersession::reject_second_recovery(member, &self.config()).await?;
         let plan = match member.recovers_from_file() {
             true => abandoned_rejoin::plan(&self.config(), &self.directory, member).await?,
             false => member.plan_recovery().await?,
         };
-        let newer_backup_at = member.backup_after(&self.config(), plan.last_change_at).await;
+        let newer_backup_at = inheritance::backup_after(member, &self.config(), plan.last_change_at).await;
         Ok((member, RecoveryPlan { newer_backup_at, ..plan }))
     }
 
@@ -170,7 +173,7 @@ impl Supervisor {
         let known_promotion = self.member().and_then(|member| member.succession.get());
         let (member, plan) = self.plan_recovery().await?;
         member.claim_recovery(&plan.answering).await?;
-        member.announce_recovery(&self.config()).await.inspect_err(|_| member.recovery.withdraw())?;
+        supersession::announce_recovery(member, &self.config()).await.inspect_err(|_| member.recovery.withdraw())?;
 
         // The lock keeps a promotion from being recorded between the two writes.
         let _fencing = member.fencing.lock().await;
@@ -217,7 +220,7 @@ impl Supervisor {
     /// Makes `member` this node's member, and connects its restart signal and its status.
     fn adopt(&self, member: &Arc<Member>) {
         assert!(self.member.set(member.clone()).is_ok(), "one start at a time makes one member");
-        member.store_mac_keys_later(member.given_mac_keys(&self.shares));
+        shares_mac::store_mac_keys_later(&member.state, shares_mac::given_mac_keys(member, &self.shares));
         self.shares.forget();
 
         let restart = member.restart.clone();
@@ -247,7 +250,7 @@ impl Supervisor {
             services::start(host, (regions.clone(), self.client_port.gateway.clone()), &member, recorder, &self.config);
         dependents::accept_questions(&member, &mut jobs);
         background::start(&member, &self.config, jobs);
-        member.tasks.spawn(deliver::run(member.clone(), served.cloudtrail.clone(), self.config().region()));
+        member.tasks.spawn(deliver::run(member.state.clone(), served.cloudtrail.clone(), self.config().region()));
         identity_copy::start(&member, regions);
 
         match port {

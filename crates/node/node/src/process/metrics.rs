@@ -15,6 +15,7 @@ use crate::lifecycle::host::Host;
 use crate::lifecycle::supervisor::Supervisor;
 use crate::process::{accept, hardening};
 use crate::state::peers::records;
+use crate::tasks::disaster_recovery::backup::presence;
 use crate::tasks::disaster_recovery::new_material;
 use crate::tasks::hosting::due_queue;
 use crate::tasks::security::deleted_values;
@@ -214,7 +215,7 @@ fn measure_region(supervisor: &Supervisor, labels: Vec<Label>) {
     let age = |at: u64| member.time().millis_since(Timestamp::from_millis(at)) as f64 / 1_000.0;
     let is_usable = |at: u64| {
         !state_machine::trusted_time::is_future(&member.node.local(), at, member.time())
-            && !member.is_backup_missing(at)
+            && !presence::is_backup_missing(member, at)
     };
     let complete = backups.iter().rfind(|backup| backup_catalogue::is_complete(backup) && is_usable(backup.saved_at));
     // Without any complete backup it is infinite. With 0, the alert would end when the last backup expires.

@@ -5,7 +5,6 @@ use crate::base::messages::v1::CallCounts;
 use operation::{CompletedCall, Meter, Sample};
 use state_machine::{AccountId, Timestamp};
 use std::collections::BTreeMap;
-use std::ops::AddAssign;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 /// The counts, by the minute since the Unix epoch.
@@ -55,13 +54,6 @@ impl RecentCalls {
 
 fn minute_of(time: Timestamp) -> u64 {
     time.as_millis() / 60_000
-}
-
-impl AddAssign for CallCounts {
-    fn add_assign(&mut self, other: Self) {
-        self.calls = self.calls.saturating_add(other.calls);
-        self.throttled = self.throttled.saturating_add(other.throttled);
-    }
 }
 
 /// Counts the gateway's calls on their way to the next meter.

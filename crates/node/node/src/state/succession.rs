@@ -4,14 +4,13 @@
 //! The founder is the standby node whose log continues, and the fork is the last entry that both incarnations share.
 //! A node writes the file when it learns of the promotion, and deletes it once a start finds that in its tables.
 
-use crate::base::messages::v1::{self, IncarnationRecord, ReportRequest, StatusRequest, Succession};
+use crate::base::messages::v1::{IncarnationRecord, ReportRequest, StatusRequest, Succession};
 use crate::state::peers::dial::dial;
 use crate::state::peers::records;
 use crate::{DataDirectory, NodeError};
 use futures::future::join_all;
-use membership::promotion::Promotion;
 use prost::Message as _;
-use raft::{Incarnation, LogEnd};
+use raft::Incarnation;
 use rustls::ClientConfig;
 use serde::{Deserialize, Serialize};
 use state_machine::{Key, NodeId, Table, View};
@@ -45,41 +44,6 @@ struct Stored {
     /// A [`Succession`], hexadecimal.
     succession: String,
     next: Next,
-}
-
-impl Succession {
-    /// The promotion, with the decisions that follow from it. Incarnations are in their wire form.
-    pub(crate) fn promotion(&self) -> Promotion<Vec<u8>, LogEnd> {
-        Promotion {
-            incarnation: self.incarnation_id.clone(),
-            ended: self.former_ids.clone(),
-            founder: NodeId(self.founder_id),
-            followers: self.follower_ids.iter().copied().map(NodeId).collect(),
-            fork: self.fork(),
-        }
-    }
-
-    /// True if the promotion has ended this incarnation.
-    pub(crate) fn ends(&self, incarnation: Incarnation) -> bool {
-        self.promotion().ends(&incarnation.to_wire())
-    }
-
-    /// The last entry of the previous incarnation that the new one has.
-    pub(crate) fn fork(&self) -> LogEnd {
-        self.fork.unwrap_or_default().into()
-    }
-}
-
-impl From<v1::LogEnd> for LogEnd {
-    fn from(v1::LogEnd { term, leader, index }: v1::LogEnd) -> Self {
-        Self { term, leader, index }
-    }
-}
-
-impl From<LogEnd> for v1::LogEnd {
-    fn from(LogEnd { term, leader, index }: LogEnd) -> Self {
-        Self { term, leader, index }
-    }
 }
 
 /// The row of the present incarnation.
@@ -217,6 +181,7 @@ pub(crate) async fn successors(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use raft::LogEnd;
 
     fn end(term: u64, index: u64) -> LogEnd {
         LogEnd { term, leader: 1, index }

@@ -1,7 +1,6 @@
 //! Configuration errors, and the checks that several sections share.
 
 use crate::base::limits;
-use crate::base::messages::v1::AdmitNode;
 use crate::base::redaction::cut_urls;
 use std::path::{Path, PathBuf};
 
@@ -69,20 +68,13 @@ pub(super) fn is_host(text: &str) -> bool {
             && text.len() <= DNS_NAME_BYTES_MAX
 }
 
-pub(super) fn require_dns_label(field: &'static str, text: &str) -> Result<(), ConfigError> {
+pub(crate) fn require_dns_label(field: &'static str, text: &str) -> Result<(), ConfigError> {
     let has_valid_bytes = text.bytes().all(|b| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-');
     let has_valid_ends = !text.starts_with('-') && !text.ends_with('-');
     if text.is_empty() || text.len() > limits::LABEL_BYTES_MAX || !has_valid_bytes || !has_valid_ends {
         return Err(invalid_value(field, text, "1 to 63 of a-z, 0-9 and -, with a letter or digit at both ends"));
     }
     Ok(())
-}
-
-/// Checks the names and addresses that another node claims. They become paths in buckets, and lines on terminals.
-pub(crate) fn check_admission(node: &AdmitNode) -> Result<(), ConfigError> {
-    require_dns_label("name", &node.name)?;
-    require_dns_label("zone", &node.zone)?;
-    [&node.peer_address, &node.client_address].into_iter().try_for_each(|address| check_address(address))
 }
 
 /// Checks an address that another node claims.

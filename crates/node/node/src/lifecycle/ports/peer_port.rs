@@ -3,6 +3,7 @@
 //! Every call needs a member's certificate, except admission, ticket decryption and the notice of a later incarnation.
 
 use crate::NodeError;
+use crate::base::config::{ConfigError, check_address, require_dns_label};
 use crate::base::limits;
 use crate::base::messages::v1::peer_service_server::{PeerService, PeerServiceServer};
 use crate::base::messages::v1::{
@@ -469,7 +470,7 @@ impl PeerPort {
 
     /// Admits a node, and returns its new id.
     async fn assign_node_id(&self, node: AdmitNode) -> Result<NodeId, Status> {
-        crate::base::config::check_admission(&node).map_err(|cause| Status::invalid_argument(cause.to_string()))?;
+        check_admission(&node).map_err(|cause| Status::invalid_argument(cause.to_string()))?;
         Ok(NodeId(self.commit_command(node).await?.node_id))
     }
 
@@ -556,6 +557,13 @@ fn public_key_hash(certificate_request: &[u8]) -> Result<[u8; 32], Status> {
     let (_, parsed) = X509CertificationRequest::from_der(certificate_request)
         .map_err(|_| Status::invalid_argument("the certificate request is malformed"))?;
     Ok(sha256(parsed.certification_request_info.subject_pki.raw))
+}
+
+/// Checks the names and addresses that another node claims. They become paths in buckets, and lines on terminals.
+fn check_admission(node: &AdmitNode) -> Result<(), ConfigError> {
+    require_dns_label("name", &node.name)?;
+    require_dns_label("zone", &node.zone)?;
+    [&node.peer_address, &node.client_address].into_iter().try_for_each(|address| check_address(address))
 }
 
 #[cfg(test)]

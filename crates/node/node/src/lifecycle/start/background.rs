@@ -12,6 +12,7 @@ use crate::tasks::cluster::{cluster_time, deleted_files, leader_probe, low_space
 use crate::tasks::disaster_recovery::backup;
 use crate::tasks::disaster_recovery::new_material;
 use crate::tasks::hosting::due_queue;
+use crate::tasks::hosting::services::sealed;
 use crate::tasks::identities::accounts::rate_sharing;
 use crate::tasks::identities::accounts::stored_bytes;
 use crate::tasks::regions::comparison;
@@ -48,7 +49,7 @@ pub(crate) fn start(member: &Arc<Member>, live: &LiveConfig, jobs: Jobs) {
     spawn_until_stop(member, kept_encryption::run(member.clone(), config.limits.disk_reserve_bytes));
     spawn_until_stop(member, new_material::watch(member.clone()));
     spawn_until_stop(member, comparison::run(member.clone()));
-    spawn_until_stop(member, backup::sign_of_life::keep(member.clone(), live.clone()));
+    spawn_until_stop(member, backup::sign_of_life::keep(member.state.clone(), live.clone()));
     member.tasks.spawn(addresses::keep_current(member.clone()));
     member.tasks.spawn(feature_level::run(member.clone()));
     spawn_until_stop(member, stored_bytes::count_existing_rows(member.clone()));
@@ -65,14 +66,14 @@ pub(crate) fn start(member: &Arc<Member>, live: &LiveConfig, jobs: Jobs) {
     spawn_until_stop(member, root_key::run(member.clone()));
     member.tasks.spawn(seals::keep_ticket(member.clone()));
     member.tasks.spawn(seals::check(member.clone()));
-    member.tasks.spawn(sign::run(member.clone(), live.clone()));
-    member.tasks.spawn(copy::run(member.clone(), config.region()));
-    member.tasks.spawn(shares::run(member.clone(), live.clone()));
-    member.tasks.spawn(holes::scrub(member.clone()));
-    spawn_until_stop(member, holes::watch(member.clone()));
-    member.tasks.spawn(backup::run(member.clone(), live.clone()));
-    member.tasks.spawn(backup::presence::watch(member.clone(), live.clone()));
-    member.tasks.spawn(backup::supersession::watch(member.clone(), live.clone()));
+    member.tasks.spawn(sign::run(member.state.clone(), live.clone()));
+    member.tasks.spawn(copy::run(member.state.clone(), config.region()));
+    member.tasks.spawn(shares::run(member.state.clone(), live.clone()));
+    member.tasks.spawn(holes::scrub(member.state.clone()));
+    spawn_until_stop(member, holes::watch(member.state.clone()));
+    member.tasks.spawn(backup::run(member.state.clone(), live.clone(), sealed::kinds));
+    member.tasks.spawn(backup::presence::watch(member.state.clone(), live.clone()));
+    member.tasks.spawn(backup::supersession::watch(member.state.clone(), live.clone()));
 
     assert!(member.jobs.set(jobs).is_ok(), "services start once");
     member.tasks.spawn(due_queue::run_jobs(member.clone()));

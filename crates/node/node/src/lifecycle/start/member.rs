@@ -14,6 +14,7 @@ use crate::state::keys::identity::Identity;
 use crate::state::keys::own_identity::OwnIdentity;
 use crate::state::keys::{expiry, peer_tls};
 use crate::state::member::{Member, raft_member};
+use crate::state::member_state::MemberState;
 use crate::state::peer_clusters::PeerClusters;
 use crate::state::peer_clusters::port::RegionPort;
 use crate::state::peers::known_peers::KnownPeers;
@@ -103,52 +104,56 @@ pub(crate) async fn start(
 
     let rate_uses = Arc::<tokio::sync::Notify>::default();
     let disk_encryption = DiskEncryption { is_encrypted: identity.disk_keys.current.is_some(), ..Default::default() };
-    let member = Arc::new(Member {
+    let state = Arc::new(MemberState {
         identity,
         node,
         vault,
         keyring,
         tls,
         iam,
-        peer_clusters,
         clock,
-        jobs: Arc::default(),
-        rates: Arc::new(services::rates(config.region(), rate_uses.clone())),
-        rate_uses,
-        recent_calls: Arc::default(),
-        key_counts: Mutex::default(),
-        rotating: tokio::sync::Mutex::new(()),
         engine,
         fatal,
         audit,
-        disk_encryption: Mutex::new(disk_encryption),
         own_identity,
         seal,
         seals: Mutex::new(config.seal.clone()),
         data_dir: config.data_dir.clone(),
         member_keys,
         saving: Arc::default(),
-        further_regions: tokio::sync::Mutex::default(),
-        status: Arc::default(),
         stages: Stages::default(),
         problems: Problems::default(),
-        all_evicted,
-        table_comparison: Mutex::default(),
-        digest_slots: tokio::sync::Semaphore::new(crate::base::limits::DIGESTS_FOR_PEERS_MAX),
         has_backup_schedule: AtomicBool::new(config.backup.is_some()),
         draining: AtomicBool::new(false),
         recovery: Arc::default(),
         removal_reported: AtomicBool::new(false),
         superseded: std::sync::OnceLock::new(),
         succession: tokio::sync::SetOnce::new(),
-        fencing: tokio::sync::Mutex::new(()),
-        changing_membership: tokio::sync::Mutex::new(()),
-        restart: CancellationToken::new(),
         missing_backups: Mutex::default(),
         stop: CancellationToken::new(),
         tasks: TaskTracker::new(),
         probe_failure: Mutex::new(Some(raft::ProbeError::NoLeader)),
         peer_port_failure: Arc::default(),
+        machine: services::machine,
+    });
+    let member = Arc::new(Member {
+        state,
+        peer_clusters,
+        jobs: Arc::default(),
+        rates: Arc::new(services::rates(config.region(), rate_uses.clone())),
+        rate_uses,
+        recent_calls: Arc::default(),
+        key_counts: Mutex::default(),
+        rotating: tokio::sync::Mutex::new(()),
+        disk_encryption: Mutex::new(disk_encryption),
+        further_regions: tokio::sync::Mutex::default(),
+        status: Arc::default(),
+        all_evicted,
+        table_comparison: Mutex::default(),
+        digest_slots: tokio::sync::Semaphore::new(crate::base::limits::DIGESTS_FOR_PEERS_MAX),
+        fencing: tokio::sync::Mutex::new(()),
+        changing_membership: tokio::sync::Mutex::new(()),
+        restart: CancellationToken::new(),
         threads,
     });
 

@@ -11,6 +11,7 @@ use crate::lifecycle::start::join::join;
 use crate::lifecycle::start::restore::{RestoreOptions, blocking_reader, restore};
 use crate::state::keys::identity::Identity;
 use crate::state::keys::seal::FileOpener;
+use crate::tasks::disaster_recovery::backup::presence;
 use crate::tasks::disaster_recovery::backup::{self, SnapshotFile};
 use crate::tasks::security::shares_mac;
 use crypto::{RootKey, RootSeal};
@@ -82,7 +83,7 @@ impl Supervisor {
     /// The scheduled backups, as the bucket has them.
     pub(crate) async fn list_backups(&self) -> Result<ListBackupsResponse, NodeError> {
         match self.member() {
-            Some(member) => member.list_backups(&self.config()).await,
+            Some(member) => presence::list_backups(member, &self.config()).await,
             None => backup::presence::list_bucket(&self.config(), &self.file_opener()).await,
         }
     }
@@ -100,7 +101,7 @@ impl Supervisor {
 
         // The saved cluster may have had other shares, or none. That must not prevent a restore.
         if shares_mac::required_keys(&self.config().seal, &self.shares).is_err()
-            && let Some(advice) = restored.member.missing_required_mac()
+            && let Some(advice) = shares_mac::missing_required_mac(&restored.member)
         {
             opener.warn(advice);
         }

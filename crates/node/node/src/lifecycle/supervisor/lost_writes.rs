@@ -12,6 +12,7 @@ use crate::state::member::Member;
 use crate::state::succession;
 use crate::tasks::cluster::membership::status;
 use crate::tasks::disaster_recovery::backup;
+use crate::tasks::disaster_recovery::backup::inheritance;
 use crate::tasks::identities::lost_identities::{self, Task};
 use crate::{Config, DataDirectory, NodeError};
 use recovery::Past;
@@ -81,7 +82,7 @@ impl Supervisor {
             let settlement = position.settlement(&member.node.local());
             let has_newer_source = merged.iter().any(|newer| newer.includes(&position));
             merged.push(position.clone());
-            let plan = lost_writes::plan(member.clone(), past.clone(), has_newer_source).await?;
+            let plan = lost_writes::plan(member.state.clone(), past.clone(), has_newer_source).await?;
             let services = self.both_services(member, past.clone());
             let writes =
                 lost_writes::merge(&services.context(member, account_or_first(member, "")?), plan, mode).await?;
@@ -99,7 +100,7 @@ impl Supervisor {
                 member.propose(settlement).await?;
                 source.release(member).await?;
             } else if !is_dry_run && let Source::Backup(backup) = &source {
-                member.propose(backup.judged(lost_writes::examine(member.clone(), past).await?)).await?;
+                member.propose(backup.judged(lost_writes::examine(member.state.clone(), past).await?)).await?;
             }
             let is_released = is_done && !matches!(source, Source::OperatorFile(_));
             response.sources.push(LostWritesSource { writes, is_released, ..source.to_report() });
@@ -162,7 +163,7 @@ async fn find_sources(
     drop(member.node.read().await.map_err(ProposeError::from)?);
     member.require_level(feature_level::FORKS)?;
     // Add the bucket's backups of other incarnations to the tables. A failure is listed like an unreadable source.
-    if let Err(failure) = member.inherit_backups(config, opener).await
+    if let Err(failure) = inheritance::inherit_backups(member, config, opener).await
         && request.sources.is_empty()
     {
         response.sources.push(LostWritesSource {

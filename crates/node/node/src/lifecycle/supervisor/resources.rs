@@ -7,6 +7,7 @@ use crate::base::messages::v1::{RestoreResourcesRequest, RestoreResourcesRespons
 use crate::state::member::Member;
 use crate::tasks::cluster::membership::feature_level;
 use crate::tasks::disaster_recovery::backup;
+use crate::tasks::disaster_recovery::backup::inheritance;
 use crate::tasks::hosting::services;
 use access::{Authority, SoftPolicies};
 use audit_record::Recorder;
@@ -36,7 +37,15 @@ impl BothServices {
             account: account.clone(),
             now: member.clock.now(),
         };
-        RestoreContext { host: member, account, region, past: &self.past, then: &self.then, now: &self.now, log }
+        RestoreContext {
+            host: &*member.state,
+            account,
+            region,
+            past: &self.past,
+            then: &self.then,
+            now: &self.now,
+            log,
+        }
     }
 }
 
@@ -67,7 +76,7 @@ impl Supervisor {
             let inherited = recovery::inherited_backups::all(&member.node.local());
             let may_lack_key = request.at.is_some() && inherited.iter().any(|backup| backup.key_sealed.is_empty());
             if names_seal || may_lack_key {
-                member.inherit_backups(&config, &opener).await?;
+                inheritance::inherit_backups(member, &config, &opener).await?;
             }
             backup::open_past(member, &config, request.at).await?
         } else {
@@ -93,7 +102,8 @@ impl Supervisor {
             return Err(NodeError::Refused("--from-region needs --key, and a Region such as eu-west-1".to_owned()));
         };
         let outcome =
-            restore::request_key(member, &*self.client_port.other_regions(), &source_region, account, &name).await;
+            restore::request_key(&*member.state, &*self.client_port.other_regions(), &source_region, account, &name)
+                .await;
         let outcome = outcome?.to_owned();
         let resources = vec![RestoredResource { kind: "key".to_owned(), name, outcome, ..RestoredResource::default() }];
         Ok(RestoreResourcesResponse { saved_at: self.clock.now().as_millis(), resources, ..Default::default() })

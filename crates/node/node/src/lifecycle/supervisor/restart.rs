@@ -10,6 +10,7 @@ use crate::state::disk::quarantine::{self, Finding};
 use crate::state::disk::space::Space;
 use crate::state::keys::identity::Identity;
 use crate::state::succession::Next;
+use crate::tasks::disaster_recovery::backup::supersession;
 use crate::{DataDirectory, NodeError};
 use raft::EngineView;
 use std::sync::Arc;
@@ -158,7 +159,7 @@ impl Supervisor {
                 tokio::join!(member.was_removed_while_away(), member.is_fenced())
             };
         let is_fenced = is_fenced?;
-        let is_excluded = is_removed || is_fenced || member.is_superseded(&self.config()).await;
+        let is_excluded = is_removed || is_fenced || supersession::is_superseded(&member, &self.config()).await;
 
         if pending_recovery.is_none() && !is_excluded && migration::is_pending(&member) {
             self.serve_after_migration(member, ports.clients);

@@ -7,6 +7,7 @@ use crate::base::limits;
 use crate::base::messages::v1::{GiveShareResponse, ListSealsResponse, MigrateSealsResponse};
 use crate::state::keys::seal::{self, FileOpener};
 use crate::state::member::Member;
+use crate::tasks::security::shares_mac;
 use crate::{Config, NodeError};
 use std::path::Path;
 
@@ -28,12 +29,12 @@ impl Supervisor {
             self.forget_shares_later();
             response.kept_seconds = limits::GIVEN_SHARES_LIFETIME.as_secs();
 
-            let keys = member.given_mac_keys(&self.shares);
-            if let Err(cause) = member.store_mac_keys(&keys).await {
+            let keys = shares_mac::given_mac_keys(member, &self.shares);
+            if let Err(cause) = shares_mac::store_mac_keys(member, &keys).await {
                 response.warnings.push(format!(
                     "failed to store the MAC key of the shares: {cause}. The node retries until it stops: see lockstep operator seal status"
                 ));
-                member.store_mac_keys_later(keys);
+                shares_mac::store_mac_keys_later(&member.state, keys);
             }
         } else if matches!(self.start_failure(), Some(StartFailure::Sealed(_))) {
             self.start_again().await?;
@@ -58,13 +59,13 @@ impl Supervisor {
             }
         }
 
-        let warnings = member.iter().flat_map(|member| [member.missing_mac(), member.self_seal_warning()]);
+        let warnings = member.iter().flat_map(|member| [shares_mac::missing_mac(member), member.self_seal_warning()]);
         ListSealsResponse {
             seals: standing,
             is_open: member.is_some(),
             reason: self.start_failure().map(|failure| failure.reason()).unwrap_or_default(),
             warnings: warnings.flatten().collect(),
-            lacks_required_mac: member.is_some_and(|member| member.missing_required_mac().is_some()),
+            lacks_required_mac: member.is_some_and(|member| shares_mac::missing_required_mac(member).is_some()),
         }
     }
 
@@ -73,7 +74,7 @@ impl Supervisor {
         let config = Config::load(path).map_err(|cause| NodeError::Refused(cause.to_string()))?;
         // The migration rejects the file of another node.
         if config.data_dir == member.data_dir {
-            member.prepare_mac_keys(&config.seal, &self.shares).await?;
+            shares_mac::prepare_mac_keys(member, &config.seal, &self.shares).await?;
         }
         member.migrate_seals(path).await
     }
@@ -82,7 +83,7 @@ impl Supervisor {
     pub(super) fn file_opener(&self) -> FileOpener<'_> {
         let config = self.config();
         let opener = match self.member() {
-            Some(member) => member.file_opener(),
+            Some(member) => shares_mac::file_opener(member),
             None => FileOpener::new(&config.seal, &config.data_dir),
         };
         opener.with_shares(&self.shares)

@@ -55,9 +55,12 @@ use crate::process::accept;
 use crate::process::reload;
 use crate::state::member::Member;
 use crate::tasks::cluster::membership::status;
+use crate::tasks::disaster_recovery::backup;
+use crate::tasks::disaster_recovery::backup::inheritance;
 use crate::tasks::disaster_recovery::snapshot_file;
 use crate::tasks::identities::other_regions;
 use crate::tasks::regions;
+use crate::tasks::security::audit_upkeep::key;
 use crate::tasks::security::audit_upkeep::{fetch, holes};
 use crate::{DataDirectory, Hosted, NodeError};
 
@@ -189,7 +192,8 @@ impl AdminService for Admin {
         let mut plan = self.member()?.plan_promotion().await.map_err(command_failed)?;
         // The first node is the one whose log the cluster would continue.
         plan.newer_backup_at =
-            self.member()?.backup_after(&self.supervisor.config(), plan.nodes[0].last_change_at).await;
+            inheritance::backup_after(&self.member()?.state, &self.supervisor.config(), plan.nodes[0].last_change_at)
+                .await;
 
         let mut incarnation = String::new();
         if confirmed {
@@ -448,7 +452,7 @@ impl AdminService for Admin {
         &self,
         _request: Request<SaveSnapshotRequest>,
     ) -> Result<Response<Self::SaveSnapshotStream>, Status> {
-        let pieces = snapshot_file::save(self.member()?.clone()).await.map_err(command_failed)?;
+        let pieces = snapshot_file::save(self.member()?.state.clone()).await.map_err(command_failed)?;
         Ok(Response::new(pieces))
     }
 
@@ -467,7 +471,7 @@ impl AdminService for Admin {
         if self.supervisor.config().backup.is_none() {
             return Err(Status::failed_precondition("this node has no [backup] configured"));
         }
-        let backup = self.member()?.run_backup().await.map_err(command_failed)?;
+        let backup = backup::run_backup(&self.member()?.state).await.map_err(command_failed)?;
         Ok(Response::new(RunBackupResponse { backup: Some(backup) }))
     }
 
@@ -566,8 +570,9 @@ impl AdminService for Admin {
         &self,
         request: Request<RotateAuditKeyRequest>,
     ) -> Result<Response<RotateAuditKeyResponse>, Status> {
-        let fingerprint =
-            self.member()?.rotate_audit_key(&self.supervisor.config().region()).await.map_err(command_failed)?;
+        let fingerprint = key::rotate_audit_key(&self.member()?.state, &self.supervisor.config().region())
+            .await
+            .map_err(command_failed)?;
         Entry::split(request).0.set("fingerprint", &fingerprint);
         Ok(Response::new(RotateAuditKeyResponse { fingerprint }))
     }

@@ -4,30 +4,22 @@
 use crate::base::messages::v1::{AwaitStandbyRequest, ConfirmMaterials, MaterialCounts};
 use crate::base::problems::Problem;
 use crate::base::{limits, pace};
+use crate::state::materials::{counts, row};
 use crate::state::member::Member;
 use crate::state::peers::records::{self, command};
 use crate::state::peers::roles;
 use state_machine::{
-    Applied, Command, Key, Outcome, Proposal, Refusal, Replica, Table, Timestamp, Unavailable, View, Write, Writes,
-    feature_level, get_message,
+    Applied, Command, Outcome, Proposal, Refusal, Replica, Table, Timestamp, Unavailable, View, Write, Writes,
+    feature_level,
 };
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 use tokio::time::{sleep, timeout};
 
-/// How much material was added, and how much of it the standby site has.
-pub(crate) fn counts(view: &(impl View + ?Sized)) -> MaterialCounts {
-    get_message(view, row().as_bytes()).unwrap_or_default()
-}
-
 /// The number of materials that the standby site is not known to have. 0 without such a site.
 pub(crate) fn at_one_site(view: &(impl View + ?Sized)) -> u64 {
     let MaterialCounts { added, at_standby } = counts(view);
     if added > at_standby && roles::standby(&records::nodes(view)).next().is_some() { added - at_standby } else { 0 }
-}
-
-fn row() -> Key {
-    Key::cluster(Table::Settings).text("materials")
 }
 
 /// Counts the new material in the writes of any command.

@@ -1,7 +1,7 @@
 //! Runs the leader's work for single accounts, in turns, and only while they are active.
 
 use crate::base::limits;
-use crate::state::member::Member;
+use crate::state::member_state::MemberState;
 use fair_share::Pool;
 use operation::AccountTask;
 use state_machine::{AccountId, Replica, account};
@@ -21,7 +21,7 @@ impl Default for AccountTasks {
 
 impl AccountTasks {
     /// Starts a task, unless its account has one. A panic ends only that task.
-    pub(crate) fn start(&self, member: &Arc<Member>, task: AccountTask) {
+    pub(crate) fn start(&self, member: &Arc<MemberState>, task: AccountTask) {
         if self.0.demand(&task.account) > 0 {
             return;
         }

@@ -46,7 +46,7 @@ async fn lead(member: &Arc<Member>, jobs: &Jobs) {
 
         for (job, tasks) in jobs.plan_account_tasks().into_iter().enumerate() {
             let running = account_jobs.entry(job).or_default();
-            tasks.into_iter().for_each(|task| running.start(member, task));
+            tasks.into_iter().for_each(|task| running.start(&member.state, task));
         }
         jobs.run_leader_tasks().await;
         passes.run(member, jobs, &lanes).await;

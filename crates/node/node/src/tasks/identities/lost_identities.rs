@@ -120,7 +120,7 @@ async fn run(
     let merge = member.iam.plan_merge(ahead, ignores_revocations).await?;
     let writes = merge.changes().iter().map(|change| line(&ahead.account, change, task)).collect();
     if task == Task::Merge {
-        recovery::lost_writes::note_copied_rows(member, merge.rows()).await?;
+        recovery::lost_writes::note_copied_rows(&*member.state, merge.rows()).await?;
         member.iam.commit_merge(merge).await?;
     }
     Ok(writes)

@@ -5,7 +5,7 @@
 use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::MembershipKey;
-use crate::state::member::Member;
+use crate::state::member_state::MemberState;
 use crate::state::peers::records::{self, command};
 use crate::state::root_keys;
 use crypto::{BackupKey, RecordOwner};
@@ -22,18 +22,18 @@ pub(crate) fn current(view: &(impl View + ?Sized)) -> Option<MembershipKey> {
 }
 
 /// The current key, decrypted.
-pub(crate) fn open_current(member: &Member) -> Option<BackupKey> {
+pub(crate) fn open_current(member: &MemberState) -> Option<BackupKey> {
     open(member, &current(&member.node.local())?)
 }
 
 /// The last keys, which include those of the previous incarnation.
-pub(crate) fn open_all(member: &Member) -> Vec<BackupKey> {
+pub(crate) fn open_all(member: &MemberState) -> Vec<BackupKey> {
     let rows = scan_all(&member.node.local(), rows().as_bytes());
     rows.iter().filter_map(|(_, row)| open(member, &decode(row))).collect()
 }
 
 /// Generates the key if it is missing, once the log no longer goes to any removed node.
-pub(crate) async fn renew(member: &Member) -> Result<(), NodeError> {
+pub(crate) async fn renew(member: &MemberState) -> Result<(), NodeError> {
     let number = number(&member.node.local());
     let is_leaving = member.node.members().iter().any(|one| records::is_removed(&member.node.local(), one.id()));
     if is_leaving || current(&member.node.local()).is_some() || member.require_level(feature_level::FORKS).is_err() {
@@ -68,7 +68,7 @@ fn number(view: &(impl View + ?Sized)) -> u64 {
     removals + root_keys::last_request_with_epoch(view)
 }
 
-fn open(member: &Member, key: &MembershipKey) -> Option<BackupKey> {
+fn open(member: &MemberState, key: &MembershipKey) -> Option<BackupKey> {
     member.vault.open_backup_key(key.number, &key.sealed).ok()
 }
 

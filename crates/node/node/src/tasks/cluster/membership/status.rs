@@ -3,8 +3,7 @@
 use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::{
-    Backup, BackupRecord, Member as MemberStatus, Membership, NodeRecord, OtherRegion, PeerStatus, StatusRequest,
-    StatusResponse,
+    Member as MemberStatus, Membership, NodeRecord, OtherRegion, PeerStatus, StatusRequest, StatusResponse,
 };
 use crate::base::problems::{Found, Problem};
 use crate::state::closure;
@@ -15,6 +14,7 @@ use crate::state::peer_clusters::link::Link;
 use crate::state::peer_clusters::standing::Standing;
 use crate::state::peers::{dial::dial, records};
 use crate::tasks::cluster::{problem_watch, table_comparison};
+use crate::tasks::disaster_recovery::backup::presence;
 use crate::tasks::hosting::services::sealed;
 use crate::tasks::identities::other_regions::{lasting_doubt, missing_changes};
 use crypto::sha256;
@@ -68,7 +68,7 @@ pub(crate) fn membership(member: &Member) -> Membership {
         chain: hex::encode(status.chain),
         voters: None,
         records_to_reseal: sealed::records_left(&member.node.local()),
-        last_backup: backup_catalogue::backups(&member.node.local()).pop().map(backup),
+        last_backup: backup_catalogue::backups(&member.node.local()).pop().map(presence::listed),
         backup_failure: backup_catalogue::state(&member.node.local()).failure,
         ca_fingerprint: if ca_certificate.is_empty() { String::new() } else { hex::encode(sha256(&ca_certificate)) },
         ca_certificate,
@@ -105,26 +105,6 @@ pub(crate) fn problems(member: &Member) -> Found {
     let mut found = member.problems.found();
     found.extend(member.superseded.get().map(|reason| (Problem::Superseded, reason.clone())));
     found
-}
-
-/// A scheduled backup as operators see it.
-pub(crate) fn backup(record: BackupRecord) -> Backup {
-    let BackupRecord { saved_at, expires_at, applied, rows, bytes, new_bytes, .. } = record;
-    let BackupRecord { saved_by, drilled_at, drill_failure, chain, .. } = record;
-    let chain = hex::encode(chain);
-    Backup {
-        saved_at,
-        expires_at,
-        applied,
-        rows,
-        bytes,
-        new_bytes,
-        saved_by,
-        drilled_at,
-        drill_failure,
-        chain,
-        ..Backup::default()
-    }
 }
 
 /// How far other Regions are behind: those of peer clusters, and others that lack a change.

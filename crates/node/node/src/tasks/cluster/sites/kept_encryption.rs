@@ -5,6 +5,7 @@
 use crate::base::limits;
 use crate::state::member::Member;
 use crate::state::succession;
+use crate::tasks::security::shares_mac;
 use crate::{DataDirectory, NodeError};
 use crypto::{KeyringFile, RootSeal, Vault};
 use recovery::snapshot_file::{self, Reader};
@@ -60,7 +61,7 @@ async fn encrypt(member: &Member, path: &Path, reserve_bytes: u64) -> Result<(),
     let cluster = source.cluster.to_string();
     let wrapped = KeyringFile::wrapped_key(&source.keyring).unwrap_or_default();
     let decrypt = |seal: &RootSeal| Vault::of_sealed_keyring(seal, &source.head.region, &cluster, &source.keyring);
-    let opened = member.file_opener().open(wrapped, decrypt).await;
+    let opened = shares_mac::file_opener(member).open(wrapped, decrypt).await;
     let vault = opened.map_err(|cause| NodeError::Refused(format!("cannot decrypt its keyring: {cause}")))?.value;
 
     let copy = succession::kept_file_copy(&member.data_dir);

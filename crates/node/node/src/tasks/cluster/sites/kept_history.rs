@@ -4,6 +4,7 @@ use crate::base::messages::v1::Succession;
 use crate::state::member::Member;
 use crate::state::peers::records;
 use crate::state::succession::{self, rejoin_file};
+use crate::tasks::disaster_recovery::backup::supersession;
 use crate::tasks::disaster_recovery::snapshot_file;
 use crate::{DataDirectory, NodeError};
 use membership::rejoin::Rejoin;
@@ -22,7 +23,7 @@ pub(super) async fn keep(member: &Arc<Member>) -> Result<PathBuf, NodeError> {
     let path = kept.find(|file| is_current && is_own(member, file));
     let path = path.unwrap_or_else(|| succession::next_kept_file(&member.data_dir));
 
-    snapshot_file::save_to(member.clone(), path.clone()).await?;
+    snapshot_file::save_to(member.state.clone(), path.clone()).await?;
     tracing::warn!(file = %path.display(), "saved the changes that the next incarnation may lack");
     Ok(path)
 }
@@ -42,7 +43,7 @@ pub(super) async fn keep_for_rejoin(member: &Arc<Member>, ended: &Succession) ->
     // If the promoted site has this whole log, no write is lost, and the file is needed only until the rejoin ends.
     let log_end = raft::log_end(&member.engine, &member.fatal)?;
     if ended.promotion().covers(&member.identity.incarnation.to_wire(), &log_end) {
-        return snapshot_file::save_to(member.clone(), path).await;
+        return snapshot_file::save_to(member.state.clone(), path).await;
     }
 
     // Otherwise one snapshot gets both names, and stays as lost writes after the rejoin.
@@ -71,7 +72,7 @@ pub(crate) fn open_rejoin_file(data_dir: &Path) -> Result<Reader<File>, NodeErro
 pub(super) async fn end_rejoin(member: &Member) {
     let path = rejoin_file(&member.data_dir);
     // A recovery that was decided may need the file at the next start.
-    let is_fenced = member.superseded.get().is_some() || member.holds_recovery_claim();
+    let is_fenced = member.superseded.get().is_some() || supersession::holds_recovery_claim(member);
     if member.rejoin().is_some_and(|rejoin| rejoin.may_delete_file(is_fenced))
         && member.unready().is_none()
         && member.can_read().await

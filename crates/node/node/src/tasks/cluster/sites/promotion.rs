@@ -4,11 +4,10 @@
 //! Two concurrent promotions cannot both succeed: each node records at most one promotion of its incarnation, and the founder records
 //! its own only if that makes a majority of the standby nodes. The previous site stops when it hears of the promotion (`fencing`).
 
+use super::standby;
 use super::switchover::activate;
 use crate::NodeError;
-use crate::base::messages::v1::{
-    FoundRequest, IncarnationRecord, NodeRecord, PromotionPlan, StandbyNode, Succession, TakeOver,
-};
+use crate::base::messages::v1::{FoundRequest, IncarnationRecord, NodeRecord, PromotionPlan, Succession, TakeOver};
 use crate::state::member::Member;
 use crate::state::peers::records::{self, command, refusal};
 use crate::state::peers::roles;
@@ -108,7 +107,7 @@ impl Member {
         let works = async { self.node.status().ready && self.can_read().await };
         let (works, answering, plan) = tokio::join!(works, self.responding(&voters), self.plan());
         let mut plan = plan?;
-        plan.warnings.extend(plan.nodes.iter().flat_map(StandbyNode::hazards));
+        plan.warnings.extend(plan.nodes.iter().flat_map(standby::hazards));
 
         // A promotion can lose acknowledged writes, so it is rejected while the active site can continue.
         if works {

@@ -144,25 +144,23 @@ impl Member {
     /// Plans a promotion without running it. Hazards count as obstacles, and nodes that are not ready as warnings.
     pub(crate) async fn drill_site(&self) -> Result<PromotionPlan, NodeError> {
         let mut plan = self.plan().await?;
-        plan.obstacles.extend(plan.nodes.iter().flat_map(StandbyNode::hazards));
+        plan.obstacles.extend(plan.nodes.iter().flat_map(hazards));
         let unready = plan.nodes.iter().filter(|node| !node.ready);
         plan.warnings.extend(unready.map(|node| format!("{} is not ready, and may lack changes", node.name)));
         Ok(plan)
     }
 }
 
-impl StandbyNode {
-    /// What endangers the data once its site is the only one. That fails a drill, but must not stop a promotion.
-    pub(super) fn hazards(&self) -> Vec<String> {
-        let mut hazards = Vec::new();
-        if !self.seal_failure.is_empty() {
-            hazards.push(format!("{}: its seal would not open it after a restart: {}", self.name, self.seal_failure));
-        }
-        if self.lacks_backup {
-            hazards.push(format!("{}: it has no [backup] in its configuration, so backups would end", self.name));
-        }
-        hazards
+/// What endangers the data once its site is the only one. That fails a drill, but must not stop a promotion.
+pub(super) fn hazards(node: &StandbyNode) -> Vec<String> {
+    let mut hazards = Vec::new();
+    if !node.seal_failure.is_empty() {
+        hazards.push(format!("{}: its seal would not open it after a restart: {}", node.name, node.seal_failure));
     }
+    if node.lacks_backup {
+        hazards.push(format!("{}: it has no [backup] in its configuration, so backups would end", node.name));
+    }
+    hazards
 }
 
 /// Extends the warning of a standby node that has not copied all audit trails yet.

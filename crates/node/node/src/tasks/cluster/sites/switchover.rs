@@ -1,5 +1,6 @@
 //! Planned changes of who votes. A command changes the table of nodes, and the reconciler makes the membership follow.
 
+use super::standby;
 use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::{NodeRecord, PromoteNode, SwitchOverResponse, SwitchSite};
@@ -114,7 +115,7 @@ impl Member {
         }
 
         for node in responses {
-            warnings.extend(node.hazards());
+            warnings.extend(standby::hazards(&node));
             obstacles.extend(node.obstacles.iter().map(|obstacle| format!("{}: {obstacle}", node.name)));
             if !node.ready {
                 obstacles.push(format!("{}: it is not ready", node.name));

@@ -1,5 +1,6 @@
 //! Finds a backup for a node without any data, and turns it into a snapshot file for the restore.
 
+use super::storage;
 use crate::base::messages::v1::progress::Stage;
 use crate::state::keys::seal::{self, FileOpener};
 use crate::{Config, NodeError};
@@ -67,7 +68,7 @@ impl Keys {
     /// # Errors
     /// When the bucket cannot be read, or the seals decrypt no node's keys.
     pub(super) async fn read(config: &Config, opener: &FileOpener<'_>) -> Result<Option<Self>, NodeError> {
-        let Some(objects) = config.backup_objects(String::new()) else {
+        let Some(objects) = storage::backup_objects(config, String::new()) else {
             return Err(NodeError::Refused("this node has no [backup] configured".to_owned()));
         };
         let Some(index) = objects.index().await? else { return Ok(None) };

@@ -1,7 +1,7 @@
 //! The tasks around scheduled backups: the leader saves, drills and expires them, and nodes find them for a restore.
 
 mod cluster_restore;
-mod inheritance;
+pub(crate) mod inheritance;
 mod notice;
 mod past_replica;
 pub(crate) mod presence;
@@ -12,4 +12,4 @@ pub(crate) mod supersession;
 
 pub(crate) use cluster_restore::{SnapshotFile, find};
 pub(crate) use past_replica::{open_backup, open_file, open_past};
-pub(crate) use schedule::run;
+pub(crate) use schedule::{run, run_backup};

@@ -6,7 +6,7 @@
 use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::BackupRecord;
-use crate::state::member::Member;
+use crate::state::member_state::MemberState;
 use crate::tasks::security::membership_key;
 use crypto::{BackupKey, sha256};
 use raft::PeerName;
@@ -35,7 +35,7 @@ impl Notice {
     }
 
     /// This node's notice for the incarnation in `folder`.
-    pub(super) async fn of(member: &Member, folder: &str) -> Result<Self, NodeError> {
+    pub(super) async fn of(member: &MemberState, folder: &str) -> Result<Self, NodeError> {
         let mut notice = Self { node_id: member.identity.node.0, ..Self::unproven(member.node.status().member.name) };
         let statement = notice.statement(folder);
 
@@ -53,7 +53,7 @@ impl Notice {
     }
 
     /// True if it has a valid proof for this node's incarnation, which is in `folder`.
-    pub(super) fn is_authentic(&self, member: &Member, folder: &str) -> bool {
+    pub(super) fn is_authentic(&self, member: &MemberState, folder: &str) -> bool {
         let statement = self.statement(folder);
         let vouchers: Vec<_> = decoded(&self.vouchers).map(Into::into).collect();
         if member.member_keys.is_vouched(signed_name(member), sha256(statement.as_bytes()), &vouchers) {
@@ -77,7 +77,7 @@ impl Notice {
     }
 
     /// True if this node has written it.
-    pub(super) fn is_of(&self, member: &Member) -> bool {
+    pub(super) fn is_of(&self, member: &MemberState) -> bool {
         self.node_id == member.identity.node.0 && self.name == member.node.status().member.name
     }
 
@@ -87,11 +87,11 @@ impl Notice {
 }
 
 /// The name under which a voucher serves as a signature of the notice. No real node gets this id.
-fn signed_name(member: &Member) -> PeerName {
+fn signed_name(member: &MemberState) -> PeerName {
     PeerName { node: NodeId(u64::MAX), cluster: member.cluster() }
 }
 
-fn key_of(member: &Member, backup: &BackupRecord) -> Option<BackupKey> {
+fn key_of(member: &MemberState, backup: &BackupRecord) -> Option<BackupKey> {
     member.vault.open_backup_key(backup.saved_at, &backup.key_sealed).ok()
 }
 

@@ -1,8 +1,9 @@
 //! Finds a backup or a snapshot file, and opens it with the keys and seals of this node.
 
+use super::storage;
 use crate::base::messages::v1::{BackupRecord, progress::Stage};
 use crate::state::keys::seal::{FileOpener, OpenError};
-use crate::state::member::Member;
+use crate::state::member_state::MemberState;
 use crate::{Config, NodeError};
 use crypto::{KeyringFile, RootSeal, Vault};
 use recovery::backup::OpenBackup;
@@ -22,7 +23,7 @@ const OTHER_SEALS: &str = "For a seal that this node lacks, use --seal-key or --
 ///
 /// # Errors
 /// When there is none, or it cannot be read.
-pub(crate) async fn open_past(member: &Member, config: &Config, at: Option<u64>) -> Result<Arc<Past>, NodeError> {
+pub(crate) async fn open_past(member: &MemberState, config: &Config, at: Option<u64>) -> Result<Arc<Past>, NodeError> {
     let mut backups = backup_catalogue::backups(&member.node.local());
     if at.is_some() {
         for inherited in recovery::inherited_backups::all(&member.node.local()) {
@@ -41,17 +42,17 @@ pub(crate) async fn open_past(member: &Member, config: &Config, at: Option<u64>)
     open_backup(member, config, record.ok_or(NodeError::Refused(not_found))?).await
 }
 
-/// Opens a backup. One can be open at a time: the caller holds [`Member::saving`].
+/// Opens a backup. One can be open at a time: the caller holds [`MemberState::saving`].
 pub(crate) async fn open_backup(
-    member: &Member,
+    member: &MemberState,
     config: &Config,
     record: &BackupRecord,
 ) -> Result<Arc<Past>, NodeError> {
-    load_backup(member, config, record, config.past_place()).await
+    load_backup(member, config, record, storage::past_place(config)).await
 }
 
 pub(super) async fn load_backup(
-    member: &Member,
+    member: &MemberState,
     config: &Config,
     record: &BackupRecord,
     place: ScratchPlace,
@@ -63,7 +64,7 @@ pub(super) async fn load_backup(
         )));
     }
 
-    let objects = config.backup_objects(record.folder.clone());
+    let objects = storage::backup_objects(config, record.folder.clone());
     let objects = objects.ok_or_else(|| NodeError::Refused("this node has no [backup] configured".to_owned()))?;
     let key = member.vault.open_backup_key(record.saved_at, &record.key_sealed);
     let key = key.map_err(NodeError::crypto("opening the key of the backup"))?;
@@ -75,9 +76,9 @@ pub(super) async fn load_backup(
     load(move || Past::of_backup(&backup, saved_at, &place, &read, &stop)).await
 }
 
-/// Opens a snapshot file of this cluster. The caller holds [`Member::saving`].
+/// Opens a snapshot file of this cluster. The caller holds [`MemberState::saving`].
 pub(crate) async fn open_file(
-    member: &Member,
+    member: &MemberState,
     config: &Config,
     opener: &FileOpener<'_>,
     path: &Path,
@@ -109,7 +110,7 @@ pub(crate) async fn open_file(
     }
     let vault = keyring.value;
 
-    let place = config.past_place();
+    let place = storage::past_place(config);
     let stop = member.stopping().clone();
     load(move || Past::of_file(reader, vault, &place, &stop)).await
 }

@@ -1,13 +1,13 @@
 //! Checks that the backups in the catalogue are still in the bucket, and lists them from there.
 
 use super::cluster_restore::Keys;
+use super::storage;
 use crate::base::config::LiveConfig;
 use crate::base::messages::v1::{Backup, BackupRecord, ListBackupsResponse};
 use crate::base::problems::Problem;
 use crate::base::{limits, pace};
 use crate::state::keys::seal::FileOpener;
-use crate::state::member::Member;
-use crate::tasks::cluster::membership::status;
+use crate::state::member_state::MemberState;
 use crate::{Config, NodeError};
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 use recovery::backup::OpenBackup;
@@ -56,70 +56,63 @@ fn report_unreadable(saved_at: u64, cause: &NodeError) {
     tracing::warn!(saved_at, %cause, "failed to read a backup; it counts as missing");
 }
 
-impl Member {
-    /// The backups of the catalogue, each compared with the bucket.
-    ///
-    /// # Errors
-    /// If the bucket cannot be read.
-    pub(crate) async fn list_backups(&self, config: &Config) -> Result<ListBackupsResponse, NodeError> {
-        let own = backup_catalogue::backups(&self.node.local()).into_iter().map(|record| (record, false));
-        let mut records: Vec<_> = own.collect();
-        for record in recovery::inherited_backups::all(&self.node.local()) {
-            records.insert(records.partition_point(|(other, _)| other.saved_at < record.saved_at), (record, true));
-        }
-
-        let mut present = BTreeSet::new();
-        let mut backups = Vec::new();
-        for (record, inherited) in records {
-            let is_there = match config.backup_objects(record.folder.clone()) {
-                Some(objects) => self.is_in_bucket(objects, &record, &mut present).await?,
-                None => true,
-            };
-            backups.push(Backup {
-                missing: !is_there,
-                inherited,
-                held: inherited && record.is_held(),
-                ..status::backup(record)
-            });
-        }
-        Ok(ListBackupsResponse { backups, without_catalogue: false })
+/// The backups of the catalogue, each compared with the bucket.
+///
+/// # Errors
+/// If the bucket cannot be read.
+pub(crate) async fn list_backups(member: &MemberState, config: &Config) -> Result<ListBackupsResponse, NodeError> {
+    let own = backup_catalogue::backups(&member.node.local()).into_iter().map(|record| (record, false));
+    let mut records: Vec<_> = own.collect();
+    for record in recovery::inherited_backups::all(&member.node.local()) {
+        records.insert(records.partition_point(|(other, _)| other.saved_at < record.saved_at), (record, true));
     }
 
-    async fn is_in_bucket(
-        &self,
-        objects: Objects,
-        record: &BackupRecord,
-        present: &mut BTreeSet<String>,
-    ) -> Result<bool, NodeError> {
-        let checked = self.has_backup_objects(objects.clone(), record, present).await;
-        missing_if_unreadable(&objects, record.saved_at, checked).await
+    let mut present = BTreeSet::new();
+    let mut backups = Vec::new();
+    for (record, inherited) in records {
+        let is_there = match storage::backup_objects(config, record.folder.clone()) {
+            Some(objects) => is_in_bucket(member, objects, &record, &mut present).await?,
+            None => true,
+        };
+        backups.push(Backup { missing: !is_there, inherited, held: inherited && record.is_held(), ..listed(record) });
     }
+    Ok(ListBackupsResponse { backups, without_catalogue: false })
+}
 
-    async fn has_backup_objects(
-        &self,
-        objects: Objects,
-        record: &BackupRecord,
-        present: &mut BTreeSet<String>,
-    ) -> Result<bool, NodeError> {
-        if !objects.has(&manifest_of(record.saved_at)).await? {
-            return Ok(false);
-        }
-        // Without the key, the manifest cannot be read, so the chunks cannot be checked.
-        if record.key_sealed.is_empty() {
-            return Ok(true);
-        }
-        let key = self.vault.open_backup_key(record.saved_at, &record.key_sealed);
-        let key = key.map_err(NodeError::crypto("failed to decrypt the key of a backup"))?;
-        match OpenBackup::find(objects, record.saved_at, key).await? {
-            Some(backup) => has_chunks(&backup, present).await,
-            None => Ok(false),
-        }
-    }
+async fn is_in_bucket(
+    member: &MemberState,
+    objects: Objects,
+    record: &BackupRecord,
+    present: &mut BTreeSet<String>,
+) -> Result<bool, NodeError> {
+    let checked = has_backup_objects(member, objects.clone(), record, present).await;
+    missing_if_unreadable(&objects, record.saved_at, checked).await
+}
 
-    /// True if this node, as the leader, has found that the bucket lacks the backup of this time.
-    pub(crate) fn is_backup_missing(&self, saved_at: u64) -> bool {
-        self.missing_backups.lock().unwrap_or_else(PoisonError::into_inner).contains(&saved_at)
+async fn has_backup_objects(
+    member: &MemberState,
+    objects: Objects,
+    record: &BackupRecord,
+    present: &mut BTreeSet<String>,
+) -> Result<bool, NodeError> {
+    if !objects.has(&manifest_of(record.saved_at)).await? {
+        return Ok(false);
     }
+    // Without the key, the manifest cannot be read, so the chunks cannot be checked.
+    if record.key_sealed.is_empty() {
+        return Ok(true);
+    }
+    let key = member.vault.open_backup_key(record.saved_at, &record.key_sealed);
+    let key = key.map_err(NodeError::crypto("failed to decrypt the key of a backup"))?;
+    match OpenBackup::find(objects, record.saved_at, key).await? {
+        Some(backup) => has_chunks(&backup, present).await,
+        None => Ok(false),
+    }
+}
+
+/// True if this node, as the leader, has found that the bucket lacks the backup of this time.
+pub(crate) fn is_backup_missing(member: &MemberState, saved_at: u64) -> bool {
+    member.missing_backups.lock().unwrap_or_else(PoisonError::into_inner).contains(&saved_at)
 }
 
 /// The backups that a node without a cluster can decrypt with its seal.
@@ -153,7 +146,7 @@ pub(crate) async fn list_bucket(config: &Config, opener: &FileOpener<'_>) -> Res
 }
 
 /// Looks for missing backups while this node leads. They are a problem until they are back, expire, or an operator asks for a new one.
-pub(crate) async fn watch(member: Arc<Member>, config: LiveConfig) {
+pub(crate) async fn watch(member: Arc<MemberState>, config: LiveConfig) {
     let work = async {
         // Maps the time of each missing backup to the operator's last request for a backup when it was found missing.
         let mut missing = BTreeMap::new();
@@ -161,7 +154,7 @@ pub(crate) async fn watch(member: Arc<Member>, config: LiveConfig) {
         let mut examined = None;
         loop {
             pace::sleep(limits::BUCKET_CHECK_INTERVAL).await;
-            let bucket = config.get().backup_objects(String::new()).filter(|_| member.leads());
+            let bucket = storage::backup_objects(&config.get(), String::new()).filter(|_| member.leads());
             let asked_at = backup_catalogue::state(&member.node.local()).asked_at;
             check_versioning(&member, bucket.as_ref(), &mut examined).await;
 
@@ -186,7 +179,7 @@ pub(crate) async fn watch(member: Arc<Member>, config: LiveConfig) {
 }
 
 /// Reports a bucket that keeps previous versions, and with them the keys of expired backups. `examined` is the last backup that was checked.
-async fn check_versioning(member: &Member, bucket: Option<&Objects>, examined: &mut Option<u64>) {
+async fn check_versioning(member: &MemberState, bucket: Option<&Objects>, examined: &mut Option<u64>) {
     let Some((bucket, last)) = bucket.and_then(|bucket| Some((bucket, retained_backups(member).pop()?))) else {
         *examined = None;
         return member.problems.forget(Problem::BackupVersioned);
@@ -204,14 +197,14 @@ async fn check_versioning(member: &Member, bucket: Option<&Objects>, examined: &
 
 /// Checks the manifest of the last backup, and from time to time all objects. Returns the times of the missing backups; `None` if
 /// there is nothing new to say.
-async fn find_missing(member: &Member, bucket: &Objects, next_full_check: &mut Instant) -> Option<BTreeSet<u64>> {
+async fn find_missing(member: &MemberState, bucket: &Objects, next_full_check: &mut Instant) -> Option<BTreeSet<u64>> {
     let backups = retained_backups(member);
     let last = backups.last()?;
     let objects = bucket.in_directory(last.folder.clone());
-    let was_missing = member.is_backup_missing(last.saved_at);
+    let was_missing = is_backup_missing(member, last.saved_at);
     let has_last = if was_missing {
         // A manifest that exists may still be unreadable.
-        member.is_in_bucket(objects, last, &mut BTreeSet::new()).await.ok()?
+        is_in_bucket(member, objects, last, &mut BTreeSet::new()).await.ok()?
     } else {
         let checked = objects.has(&manifest_of(last.saved_at)).await.map_err(NodeError::from);
         missing_if_unreadable(&objects, last.saved_at, checked).await.ok()?
@@ -225,7 +218,7 @@ async fn find_missing(member: &Member, bucket: &Objects, next_full_check: &mut I
     let mut missing = BTreeSet::new();
     let mut present = BTreeSet::new();
     for backup in &backups {
-        if !member.is_in_bucket(bucket.in_directory(backup.folder.clone()), backup, &mut present).await.ok()? {
+        if !is_in_bucket(member, bucket.in_directory(backup.folder.clone()), backup, &mut present).await.ok()? {
             missing.insert(backup.saved_at);
         }
     }
@@ -238,7 +231,7 @@ async fn find_missing(member: &Member, bucket: &Objects, next_full_check: &mut I
 }
 
 /// The backups that the schedule is not about to delete.
-fn retained_backups(member: &Member) -> Vec<BackupRecord> {
+fn retained_backups(member: &MemberState) -> Vec<BackupRecord> {
     let view = member.node.local();
     let now = member.time();
     let backups = backup_catalogue::backups(&view);
@@ -259,6 +252,26 @@ fn describe(count: usize, last: u64) -> String {
     )
 }
 
+/// A scheduled backup as operators see it.
+pub(crate) fn listed(record: BackupRecord) -> Backup {
+    let BackupRecord { saved_at, expires_at, applied, rows, bytes, new_bytes, .. } = record;
+    let BackupRecord { saved_by, drilled_at, drill_failure, chain, .. } = record;
+    let chain = hex::encode(chain);
+    Backup {
+        saved_at,
+        expires_at,
+        applied,
+        rows,
+        bytes,
+        new_bytes,
+        saved_by,
+        drilled_at,
+        drill_failure,
+        chain,
+        ..Backup::default()
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -268,7 +281,7 @@ mod tests {
         let temp = tempfile::tempdir().unwrap();
         let schedule = crate::Backup { bucket: "backups".to_owned(), every_minutes: 60, keep_days: 7 };
         let config = Config { buckets: Some(temp.path().to_owned()), backup: Some(schedule), ..Config::for_tests() };
-        let objects = config.backup_objects("cluster-1".to_owned()).unwrap();
+        let objects = storage::backup_objects(&config, "cluster-1".to_owned()).unwrap();
         let bucket = temp.path().join("backups");
 
         // A directory in place of the manifest exists, but cannot be read.

@@ -3,6 +3,8 @@
 //!
 //! A restore, recovery or promotion begins a new incarnation of the cluster, with its own directory in the bucket.
 
+use super::presence;
+use super::storage;
 use super::{inheritance, supersession};
 use crate::base::config::LiveConfig;
 use crate::base::messages::v1::{
@@ -10,14 +12,14 @@ use crate::base::messages::v1::{
 };
 use crate::base::{limits, pace};
 use crate::state::isolation;
-use crate::state::member::Member;
-use crate::tasks::cluster::membership::status;
-use crate::tasks::disaster_recovery::new_material;
+use crate::state::materials;
+use crate::state::member_state::MemberState;
 use crate::tasks::disaster_recovery::snapshot_file;
-use crate::tasks::hosting::services::sealed;
 use crate::tasks::security::membership_key;
+use crate::tasks::security::shares_mac;
 use crate::{Config, NodeError};
 use crypto::{BackupKey, Stanza};
+use operation::SealedRecords;
 use recovery::backup::objects::{
     BucketError, CATALOGUE, Index, Objects, PreviousDirectory, directory_of, keys_of, manifest_of, rows_of,
 };
@@ -67,7 +69,7 @@ enum ScheduleError {
 
 struct Schedule {
     config: Config,
-    member: Arc<Member>,
+    member: Arc<MemberState>,
     /// Without a directory: each incarnation has its own.
     bucket: Objects,
     region: Region,
@@ -77,6 +79,7 @@ struct Schedule {
     keep: Duration,
     /// For the drill's database.
     scratch: ScratchPlace,
+    sealed_kinds: fn() -> Vec<SealedRecords>,
     /// When this node last saved a backup, or began the schedule.
     last_saved_at: Mutex<Instant>,
 }
@@ -93,22 +96,27 @@ struct KeysState {
     leads: bool,
 }
 
-/// Runs on every node until it stops.
-pub(crate) async fn run(member: Arc<Member>, live: LiveConfig) {
+/// Runs on every node until it stops. A drill decrypts the rows of all `sealed_kinds`.
+pub(crate) async fn run(member: Arc<MemberState>, live: LiveConfig, sealed_kinds: fn() -> Vec<SealedRecords>) {
     scratch_database::remove_leftovers(&live.get().data_dir);
     let work = async {
         loop {
             let config = live.get();
             member.has_backup_schedule.store(config.backup.is_some(), Ordering::Relaxed);
-            run_until(&member, &config, || !Arc::ptr_eq(&config, &live.get())).await;
+            run_until(&member, &config, sealed_kinds, || !Arc::ptr_eq(&config, &live.get())).await;
         }
     };
     member.stopping().run_until_cancelled(work).await;
 }
 
 /// Follows the schedule of a configuration until that `is_reloaded`.
-async fn run_until(member: &Arc<Member>, config: &Config, is_reloaded: impl Fn() -> bool) {
-    let (Some(backup), Some(bucket)) = (&config.backup, config.backup_objects(String::new())) else {
+async fn run_until(
+    member: &Arc<MemberState>,
+    config: &Config,
+    sealed_kinds: fn() -> Vec<SealedRecords>,
+    is_reloaded: impl Fn() -> bool,
+) {
+    let (Some(backup), Some(bucket)) = (&config.backup, storage::backup_objects(config, String::new())) else {
         return without_schedule(member, is_reloaded).await;
     };
     let schedule = Schedule {
@@ -118,7 +126,8 @@ async fn run_until(member: &Arc<Member>, config: &Config, is_reloaded: impl Fn()
         region: config.region(),
         every: Duration::from_secs(60 * backup.every_minutes),
         keep: Duration::from_secs(24 * 60 * 60 * backup.keep_days),
-        scratch: config.drill_place(),
+        scratch: storage::drill_place(config),
+        sealed_kinds,
         last_saved_at: Mutex::new(Instant::now()),
     };
 
@@ -159,7 +168,7 @@ async fn run_until(member: &Arc<Member>, config: &Config, is_reloaded: impl Fn()
 }
 
 /// Reports a leader that lacks the schedule of the other nodes: the backups end while it leads.
-async fn without_schedule(member: &Member, is_reloaded: impl Fn() -> bool) {
+async fn without_schedule(member: &MemberState, is_reloaded: impl Fn() -> bool) {
     let mut checked_at = Instant::now();
     while !is_reloaded() {
         if checked_at.elapsed() >= limits::BACKUP_RETRY && member.leads() && member.unready().is_none() {
@@ -183,7 +192,7 @@ async fn without_schedule(member: &Member, is_reloaded: impl Fn() -> bool) {
 
 /// Records a failure in the tables, so that every node reports it. Once an hour or per request is enough: the messages
 /// of servers differ each time, so they cannot be compared.
-async fn report_failure(member: &Member, failure: String) {
+async fn report_failure(member: &MemberState, failure: String) {
     let state = backup_catalogue::state(&member.node.local());
     let age = member.time().as_millis().saturating_sub(state.failed_at);
     let is_recent = state.failed_at >= state.asked_at && age < millis(limits::BACKUP_REPORT_INTERVAL);
@@ -194,7 +203,7 @@ async fn report_failure(member: &Member, failure: String) {
 }
 
 /// The directory of this node's cluster.
-fn folder(member: &Member) -> String {
+fn folder(member: &MemberState) -> String {
     directory_of(member.cluster(), member.identity.incarnation)
 }
 
@@ -218,7 +227,7 @@ impl Schedule {
         };
         let keys = KeysState {
             backups: backups.iter().map(|backup| backup.saved_at).collect(),
-            seals: self.member.file_seal()?.stanzas(),
+            seals: shares_mac::file_seal(&self.member)?.stanzas(),
             membership_key: self.membership_key(),
             inherited: inherited_backups::all(&self.member.node.local()),
             leads: self.member.leads(),
@@ -251,7 +260,7 @@ impl Schedule {
 
     fn is_due(&self, last: &BackupRecord, asked_at: u64) -> bool {
         let now = self.member.time();
-        let has_new_material = new_material::counts(&self.member.node.local()).added != last.materials;
+        let has_new_material = materials::counts(&self.member.node.local()).added != last.materials;
         let every = if has_new_material { self.every.min(limits::BACKUP_MATERIAL_INTERVAL) } else { self.every };
         last.saved_at + millis(every) <= now.as_millis()
             // The membership key has changed. A restored cluster can stop this one only if its backup has that key.
@@ -260,7 +269,7 @@ impl Schedule {
             || !backup_catalogue::follows(last, asked_at)
             // A recovered cluster claims the bucket at once, before its lost nodes can come back.
             || last.folder != folder(&self.member)
-            || self.member.is_backup_missing(last.saved_at)
+            || presence::is_backup_missing(&self.member, last.saved_at)
             || trusted_time::is_future(&self.member.node.local(), last.saved_at, now)
             // The clocks were set back.
             || (last.saved_at > now.as_millis() && self.last_saved_at.lock().unwrap_or_else(PoisonError::into_inner).elapsed() >= self.every)
@@ -284,7 +293,7 @@ impl Schedule {
             .iter()
             .map(|backup| self.key_of(backup).map(|key| (backup.saved_at, key)))
             .collect::<Result<Vec<_>, _>>()?;
-        let sealed = crypto::seal_backup_keys(&self.member.file_seal()?, &keys)
+        let sealed = crypto::seal_backup_keys(&shares_mac::file_seal(&self.member)?, &keys)
             .map_err(NodeError::crypto("sealing the keys of the backups"))?;
         self.objects().put(&keys_of(&self.member.node.status().member.name), sealed).await?;
         if self.member.leads() {
@@ -320,7 +329,7 @@ impl Schedule {
 
         // A new leader, or one that was paused, may lack writes that were acknowledged before `now`.
         self.member.node.read().await.map(drop)?;
-        let materials = new_material::counts(&self.member.node.local()).added;
+        let materials = materials::counts(&self.member.node.local()).added;
         let membership_key = self.membership_key();
         let expires_at = now + millis(self.keep);
         let place = objects.clone();
@@ -351,7 +360,7 @@ impl Schedule {
             && backup.folder == objects.folder
             // A removed node, or the thief of a root key, has the keys of its chunks.
             && backup.membership_key == self.membership_key()
-            && !self.member.is_backup_missing(backup.saved_at)
+            && !presence::is_backup_missing(&self.member, backup.saved_at)
     }
 
     /// Reads the index, unless the bucket belongs to another cluster. Its backups there may be the only ones that it has.
@@ -378,7 +387,7 @@ impl Schedule {
         let stored_index = self.own_index().await?;
         let mut nodes: Vec<String> = self.member.node.members().into_iter().map(|member| member.name).collect();
         nodes.sort();
-        self.member.inherit_backups(&self.config, &self.member.file_opener()).await?;
+        inheritance::inherit_backups(&self.member, &self.config, &shares_mac::file_opener(&self.member)).await?;
 
         let mut previous = Vec::new();
         if let Some(index) = &stored_index {
@@ -450,8 +459,9 @@ impl Schedule {
         let place = self.scratch.clone();
         let runtime = Handle::current();
         let member = self.member.clone();
+        let sealed_kinds = self.sealed_kinds;
         let drilling = tokio::task::spawn_blocking(move || {
-            drill(&backup, &record, &region, &sealed::kinds(), &place, &runtime, &*member)
+            drill(&backup, &record, &region, &sealed_kinds(), &place, &runtime, &*member)
         });
         let outcome = drilling.await.map_err(|_| ScheduleError::Panicked("drill"))?;
         outcome.map_err(ScheduleError::from)
@@ -512,7 +522,7 @@ impl Schedule {
         let next = backups.get(index + 1);
         // If a neighbour is missing from the bucket, check all other backups instead.
         let mut others: Vec<_> = [before, next].into_iter().flatten().collect();
-        if others.iter().any(|other| self.member.is_backup_missing(other.saved_at)) {
+        if others.iter().any(|other| presence::is_backup_missing(&self.member, other.saved_at)) {
             others = backups.iter().filter(|other| *other != expired).collect();
         }
         for other in others {
@@ -547,7 +557,7 @@ impl Schedule {
 
     /// Opens a backup. Returns `None` if it was reported missing and still has no usable manifest.
     async fn open_unless_lost(&self, record: &BackupRecord) -> Result<Option<OpenBackup>, ScheduleError> {
-        if !self.member.is_backup_missing(record.saved_at) {
+        if !presence::is_backup_missing(&self.member, record.saved_at) {
             return self.open(record).await.map(Some);
         }
         if record.key_sealed.is_empty() {
@@ -592,32 +602,30 @@ fn millis(duration: Duration) -> u64 {
     u64::try_from(duration.as_millis()).expect("a year fits")
 }
 
-impl Member {
-    /// Asks the leader for a backup, and waits until it was restored for a test.
-    ///
-    /// # Errors
-    /// When no backup can be saved.
-    pub(crate) async fn run_backup(&self) -> Result<Backup, NodeError> {
-        if self.is_isolated() {
-            return Err(NodeError::Refused(isolation::REASON.to_owned()));
+/// Asks the leader for a backup, and waits until it was restored for a test.
+///
+/// # Errors
+/// When no backup can be saved.
+pub(crate) async fn run_backup(member: &MemberState) -> Result<Backup, NodeError> {
+    if member.is_isolated() {
+        return Err(NodeError::Refused(isolation::REASON.to_owned()));
+    }
+    let started_at = Instant::now();
+    let asked_at = member.propose(AskForBackup {}).await?.asked_at;
+    loop {
+        let (last, state) = {
+            let view = member.node.local();
+            (backup_catalogue::backups(&view).pop(), backup_catalogue::state(&view))
+        };
+        if let Some(backup) = last.filter(|last| backup_catalogue::follows(last, asked_at) && last.drilled_at > 0) {
+            return Ok(presence::listed(backup));
         }
-        let started_at = Instant::now();
-        let asked_at = self.propose(AskForBackup {}).await?.asked_at;
-        loop {
-            let (last, state) = {
-                let view = self.node.local();
-                (backup_catalogue::backups(&view).pop(), backup_catalogue::state(&view))
-            };
-            if let Some(backup) = last.filter(|last| backup_catalogue::follows(last, asked_at) && last.drilled_at > 0) {
-                return Ok(status::backup(backup));
-            }
-            if state.failed_at >= asked_at && !state.failure.is_empty() {
-                return Err(NodeError::Refused(state.failure));
-            }
-            if started_at.elapsed() >= limits::BACKUP_TIMEOUT {
-                return Err(NodeError::Refused("the backup takes long, and goes on; see `lockstep status`".to_owned()));
-            }
-            sleep(limits::RECONCILE_INTERVAL).await;
+        if state.failed_at >= asked_at && !state.failure.is_empty() {
+            return Err(NodeError::Refused(state.failure));
         }
+        if started_at.elapsed() >= limits::BACKUP_TIMEOUT {
+            return Err(NodeError::Refused("the backup takes long, and goes on; see `lockstep status`".to_owned()));
+        }
+        sleep(limits::RECONCILE_INTERVAL).await;
     }
 }

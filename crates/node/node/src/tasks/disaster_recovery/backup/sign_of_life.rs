@@ -1,9 +1,10 @@
 //! The leader writes a heartbeat to the backup bucket, so that a restore can tell that the cluster still runs.
 //! Asking the members in the backup is not enough: the cluster may have replaced all of them.
 
+use super::storage;
 use crate::base::config::LiveConfig;
 use crate::base::{limits, pace};
-use crate::state::member::Member;
+use crate::state::member_state::MemberState;
 use crate::tasks::disaster_recovery::snapshot_file::RESTORE_ADVICE;
 use crate::{Config, NodeError};
 use raft::ClusterId;
@@ -14,10 +15,11 @@ use tokio::time::{sleep, timeout};
 const OBJECT: &str = "alive";
 
 /// Periodically writes the current time to the heartbeat object, while this node leads.
-pub(crate) async fn keep(member: Arc<Member>, config: LiveConfig) {
+pub(crate) async fn keep(member: Arc<MemberState>, config: LiveConfig) {
     loop {
         pace::sleep(limits::BUCKET_CHECK_INTERVAL).await;
-        let objects = config.get().backup_objects(directory_of(member.cluster(), member.identity.incarnation));
+        let objects =
+            storage::backup_objects(&config.get(), directory_of(member.cluster(), member.identity.incarnation));
         if let Some(objects) = objects.filter(|_| member.leads() && member.unready().is_none() && !member.is_isolated())
         {
             // The schedule reports a bucket that fails.
@@ -30,7 +32,7 @@ pub(crate) async fn keep(member: Arc<Member>, config: LiveConfig) {
 /// checking the heartbeat's age, works even if a clock is wrong.
 pub(super) async fn is_alive(config: &Config, cluster: ClusterId) -> bool {
     let changes = async {
-        let bucket = config.backup_objects(String::new())?;
+        let bucket = storage::backup_objects(config, String::new())?;
         let index = bucket.index().await.ok()?.filter(|index| index.cluster_id == cluster.to_string())?;
         let objects = bucket.in_directory(index.folder);
 

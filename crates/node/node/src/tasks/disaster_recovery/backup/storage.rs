@@ -8,21 +8,19 @@ use recovery::backup::objects::{Bucket, Objects};
 use recovery::scratch_database::ScratchPlace;
 use std::sync::Arc;
 
-impl Config {
-    /// The objects in a directory of the configured bucket. `None` without a schedule.
-    pub(super) fn backup_objects(&self, folder: String) -> Option<Objects> {
-        let name = self.backup.as_ref()?.bucket.clone();
-        let bucket = BackupBucket { buckets: ConfiguredBuckets::new(self), name };
-        Some(Objects::new(Arc::new(bucket), self.region.clone(), folder))
-    }
+/// The objects in a directory of the configured bucket. `None` without a schedule.
+pub(super) fn backup_objects(config: &Config, folder: String) -> Option<Objects> {
+    let name = config.backup.as_ref()?.bucket.clone();
+    let bucket = BackupBucket { buckets: ConfiguredBuckets::new(config), name };
+    Some(Objects::new(Arc::new(bucket), config.region.clone(), folder))
+}
 
-    pub(super) fn drill_place(&self) -> ScratchPlace {
-        ScratchPlace::drill(&self.data_dir, self.limits.disk_reserve_bytes)
-    }
+pub(super) fn drill_place(config: &Config) -> ScratchPlace {
+    ScratchPlace::drill(&config.data_dir, config.limits.disk_reserve_bytes)
+}
 
-    pub(super) fn past_place(&self) -> ScratchPlace {
-        ScratchPlace::past(&self.data_dir, self.limits.disk_reserve_bytes)
-    }
+pub(super) fn past_place(config: &Config) -> ScratchPlace {
+    ScratchPlace::past(&config.data_dir, config.limits.disk_reserve_bytes)
 }
 
 struct BackupBucket {
@@ -59,6 +57,7 @@ impl Bucket for BackupBucket {
 
 #[cfg(test)]
 mod tests {
+    use super::backup_objects;
     use crate::{Backup, Config};
     use crypto::BackupKey;
     use recovery::backup::OpenBackup;
@@ -69,7 +68,7 @@ mod tests {
         let temp = tempfile::tempdir().unwrap();
         let schedule = Backup { bucket: "backups".to_owned(), every_minutes: 60, keep_days: 7 };
         let config = Config { buckets: Some(temp.path().to_owned()), backup: Some(schedule), ..Config::for_tests() };
-        let objects = config.backup_objects("cluster-1".to_owned()).unwrap();
+        let objects = backup_objects(&config, "cluster-1".to_owned()).unwrap();
         let find = |saved_at| OpenBackup::find(objects.clone(), saved_at, BackupKey::generate());
         assert!(matches!(find(1).await, Ok(None)), "an absent manifest");
 

@@ -7,10 +7,11 @@
 
 use super::notice::Notice;
 use super::sign_of_life;
+use super::storage;
 use crate::base::config::LiveConfig;
 use crate::base::problems::Problem;
 use crate::base::{limits, pace};
-use crate::state::member::Member;
+use crate::state::member_state::MemberState;
 use crate::state::peers::{records, roles};
 use crate::{Config, DataDirectory, NodeError};
 use recovery::backup::objects::{BucketError, Objects, directory_of};
@@ -36,18 +37,18 @@ enum NoticeError {
 }
 
 /// Marks the incarnation in the directory of `objects` as replaced by that of `member`.
-pub(super) async fn mark(objects: &Objects, member: &Member) -> Result<(), NodeError> {
+pub(super) async fn mark(objects: &Objects, member: &MemberState) -> Result<(), NodeError> {
     let notice = Notice::of(member, &objects.folder).await?;
     objects.put(MARKER, serde_json::to_vec(&notice).expect("strings and a number serialize")).await?;
     Ok(())
 }
 
-fn own_objects(member: &Member, config: &Config) -> Option<Objects> {
-    config.backup_objects(directory_of(member.cluster(), member.identity.incarnation))
+fn own_objects(member: &MemberState, config: &Config) -> Option<Objects> {
+    storage::backup_objects(config, directory_of(member.cluster(), member.identity.incarnation))
 }
 
 /// The successor of the incarnation in the directory of `objects`, if it has one. A notice without a proof is an error.
-async fn successor(member: &Member, objects: &Objects) -> Result<Option<Notice>, NoticeError> {
+async fn successor(member: &MemberState, objects: &Objects) -> Result<Option<Notice>, NoticeError> {
     let read = timeout(limits::SUPERSESSION_TIMEOUT, read_notice(objects)).await;
     let notice = read.map_err(|_| NoticeError::Timeout)?.map_err(NoticeError::Bucket)?;
 
@@ -75,7 +76,7 @@ async fn read_notice(objects: &Objects) -> Result<Option<Notice>, BucketError> {
     Ok(is_replaced.then(|| Notice::unproven(index.nodes.join(", "))))
 }
 
-fn reason(member: &Member, objects: &Objects, successor: &Notice) -> String {
+fn reason(member: &MemberState, objects: &Objects, successor: &Notice) -> String {
     // The bucket does not say whether it was a promotion. After one, this data directory may have the only copy of the lost writes.
     let advice = match roles::standby(&records::nodes(&member.node.local())).next() {
         Some(_) => {
@@ -94,99 +95,94 @@ fn reason(member: &Member, objects: &Objects, successor: &Notice) -> String {
     )
 }
 
-impl Member {
-    /// Returns true if another incarnation has replaced this node's. The node is not ready from then on, and the caller stops Raft.
-    pub(crate) async fn is_superseded(&self, config: &Config) -> bool {
-        let Some(objects) = own_objects(self, config) else { return false };
-        // A local copy of a valid notice: the incarnation's directory on the first line, then the reason.
-        let note_path = DataDirectory::supersession_in(&self.data_dir);
-        let message = match successor(self, &objects).await {
-            Ok(None) => {
-                if note_path.exists() {
-                    let _ = DataDirectory::remove(&note_path);
-                }
-                return false;
+/// Returns true if another incarnation has replaced this node's. The node is not ready from then on, and the caller stops Raft.
+pub(crate) async fn is_superseded(member: &MemberState, config: &Config) -> bool {
+    let Some(objects) = own_objects(member, config) else { return false };
+    // A local copy of a valid notice: the incarnation's directory on the first line, then the reason.
+    let note_path = DataDirectory::supersession_in(&member.data_dir);
+    let message = match successor(member, &objects).await {
+        Ok(None) => {
+            if note_path.exists() {
+                let _ = DataDirectory::remove(&note_path);
             }
-            // This node has announced its own recovery, and is about to restart as the successor.
-            Ok(Some(successor)) if successor.is_of(self) && self.holds_recovery_claim() => return false,
-            Ok(Some(successor)) => {
-                let reason = reason(self, &objects, &successor);
-                if let Err(cause) =
-                    DataDirectory::replace(&note_path, format!("{}\n{reason}", objects.folder).as_bytes())
-                {
-                    tracing::error!(%cause, "failed to record that the cluster was superseded");
-                }
-                reason
+            return false;
+        }
+        // This node has announced its own recovery, and is about to restart as the successor.
+        Ok(Some(successor)) if successor.is_of(member) && holds_recovery_claim(member) => return false,
+        Ok(Some(successor)) => {
+            let reason = reason(member, &objects, &successor);
+            if let Err(cause) = DataDirectory::replace(&note_path, format!("{}\n{reason}", objects.folder).as_bytes()) {
+                tracing::error!(%cause, "failed to record that the cluster was superseded");
             }
-            // A node that has recorded a valid notice stays stopped while the bucket settles nothing.
-            Err(_) => match std::fs::read_to_string(&note_path).unwrap_or_default().split_once('\n') {
-                Some((folder, reason)) if folder == objects.folder => reason.to_owned(),
-                _ => return false,
-            },
-        };
+            reason
+        }
+        // A node that has recorded a valid notice stays stopped while the bucket settles nothing.
+        Err(_) => match std::fs::read_to_string(&note_path).unwrap_or_default().split_once('\n') {
+            Some((folder, reason)) if folder == objects.folder => reason.to_owned(),
+            _ => return false,
+        },
+    };
 
-        tracing::error!("{message}");
-        let _ = self.superseded.set(message);
-        true
-    }
+    tracing::error!("{message}");
+    let _ = member.superseded.set(message);
+    true
+}
 
-    /// True if this node has begun to recover the cluster.
-    pub(crate) fn holds_recovery_claim(&self) -> bool {
-        // Node ids begin at 1, so any holder is other than node 0.
-        self.recovery.other_than(NodeId(0)) == Some(self.identity.node)
-    }
+/// True if this node has begun to recover the cluster.
+pub(crate) fn holds_recovery_claim(member: &MemberState) -> bool {
+    // Node ids begin at 1, so any holder is other than node 0.
+    member.recovery.other_than(NodeId(0)) == Some(member.identity.node)
+}
 
-    /// Rejects a recovery if the bucket knows of another one, or of a restore. A bucket that does not respond prevents nothing.
-    ///
-    /// # Errors
-    /// [`NodeError::Refused`]
-    pub(crate) async fn reject_second_recovery(&self, config: &Config) -> Result<(), NodeError> {
-        let Some(objects) = own_objects(self, config) else { return Ok(()) };
-        match successor(self, &objects).await {
-            Ok(Some(other)) if !other.is_of(self) => {
-                if !self.is_lost_site(config, &other).await {
-                    return Err(NodeError::Refused(reason(self, &objects, &other)));
-                }
-
-                // The wait for a sign of life is long enough for another recovery to replace the notice.
-                match successor(self, &objects).await {
-                    Ok(Some(latest)) if latest.node_id != other.node_id && !latest.is_of(self) => {
-                        Err(NodeError::Refused(reason(self, &objects, &latest)))
-                    }
-                    _ => Ok(()),
-                }
+/// Rejects a recovery if the bucket knows of another one, or of a restore. A bucket that does not respond prevents nothing.
+///
+/// # Errors
+/// [`NodeError::Refused`]
+pub(crate) async fn reject_second_recovery(member: &MemberState, config: &Config) -> Result<(), NodeError> {
+    let Some(objects) = own_objects(member, config) else { return Ok(()) };
+    match successor(member, &objects).await {
+        Ok(Some(other)) if !other.is_of(member) => {
+            if !is_lost_site(member, config, &other).await {
+                return Err(NodeError::Refused(reason(member, &objects, &other)));
             }
-            Ok(_) => Ok(()),
-            Err(cause) => {
-                // What this node knows already still counts, except a promotion: the promoted site may be lost, too.
-                if let Some(reason) = self.superseded.get()
-                    && !self.succession.initialized()
-                {
-                    return Err(NodeError::Refused(reason.clone()));
+
+            // The wait for a sign of life is long enough for another recovery to replace the notice.
+            match successor(member, &objects).await {
+                Ok(Some(latest)) if latest.node_id != other.node_id && !latest.is_of(member) => {
+                    Err(NodeError::Refused(reason(member, &objects, &latest)))
                 }
-                tracing::warn!(cause = cause.to_string(), "failed to check the bucket for another recovery");
-                Ok(())
+                _ => Ok(()),
             }
         }
+        Ok(_) => Ok(()),
+        Err(cause) => {
+            // What this node knows already still counts, except a promotion: the promoted site may be lost, too.
+            if let Some(reason) = member.superseded.get()
+                && !member.succession.initialized()
+            {
+                return Err(NodeError::Refused(reason.clone()));
+            }
+            tracing::warn!(cause = cause.to_string(), "failed to check the bucket for another recovery");
+            Ok(())
+        }
     }
+}
 
-    /// True if a promoted standby has written the notice, and shows no sign of life since.
-    async fn is_lost_site(&self, config: &Config, notice: &Notice) -> bool {
-        let nodes = records::nodes(&self.node.local());
-        let is_promotion =
-            roles::standby(&nodes).any(|node| node.node_id == notice.node_id && node.name == notice.name);
-        let was_active = nodes.iter().any(|node| node.node_id == self.identity.node.0 && !node.standby);
-        is_promotion && was_active && !sign_of_life::is_alive(config, self.cluster()).await
-    }
+/// True if a promoted standby has written the notice, and shows no sign of life since.
+async fn is_lost_site(member: &MemberState, config: &Config, notice: &Notice) -> bool {
+    let nodes = records::nodes(&member.node.local());
+    let is_promotion = roles::standby(&nodes).any(|node| node.node_id == notice.node_id && node.name == notice.name);
+    let was_active = nodes.iter().any(|node| node.node_id == member.identity.node.0 && !node.standby);
+    is_promotion && was_active && !sign_of_life::is_alive(config, member.cluster()).await
+}
 
-    /// Announces this node's recovery in the bucket. Of two nodes that do so at once, the later one goes on.
-    ///
-    /// # Errors
-    /// As [`Self::reject_second_recovery`].
-    pub(crate) async fn announce_recovery(&self, config: &Config) -> Result<(), NodeError> {
-        let Some(objects) = own_objects(self, config) else { return Ok(()) };
-        announce(|| self.reject_second_recovery(config), mark(&objects, self)).await
-    }
+/// Announces this node's recovery in the bucket. Of two nodes that do so at once, the later one goes on.
+///
+/// # Errors
+/// As [`reject_second_recovery`].
+pub(crate) async fn announce_recovery(member: &MemberState, config: &Config) -> Result<(), NodeError> {
+    let Some(objects) = own_objects(member, config) else { return Ok(()) };
+    announce(|| reject_second_recovery(member, config), mark(&objects, member)).await
 }
 
 /// Mutual exclusion without compare-and-swap (Fischer's protocol): checks for a rival's notice, writes its own, waits,
@@ -206,11 +202,11 @@ async fn announce<Check: Future<Output = Result<(), NodeError>>>(
 }
 
 /// Stops Raft once the cluster is superseded.
-pub(crate) async fn watch(member: Arc<Member>, config: LiveConfig) {
+pub(crate) async fn watch(member: Arc<MemberState>, config: LiveConfig) {
     let superseded = async {
         while member.superseded.get().is_none() {
             pace::sleep(limits::BUCKET_CHECK_INTERVAL).await;
-            member.is_superseded(&config.get()).await;
+            is_superseded(&member, &config.get()).await;
         }
     };
     if member.stopping().run_until_cancelled(superseded).await.is_some() {

@@ -1,6 +1,5 @@
 //! Saves a member's snapshot files, and checks a cluster before it is restored from one. `recovery` has their format.
 
-mod restore_command;
 mod running_cluster;
 mod save;
 mod whole_log;

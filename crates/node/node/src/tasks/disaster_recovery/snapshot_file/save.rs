@@ -4,7 +4,8 @@ use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::{BackupHead, IncarnationRecord, NodeRecord, SnapshotFilePiece};
 use crate::state::keys::keyring::Sealed;
-use crate::state::member::Member;
+use crate::state::member_state::MemberState;
+use crate::tasks::security::shares_mac;
 use prost::Message;
 use recovery::backup_catalogue;
 use recovery::snapshot_file::{FRAME_BYTES, HEAD_FORMAT, RowFormat, Writer};
@@ -36,7 +37,7 @@ const ROWS_AT_ONCE: usize = 128;
 ///
 /// # Errors
 /// When the cluster cannot be read, or another save is under way here.
-pub(crate) async fn save(member: Arc<Member>) -> Result<Pieces, NodeError> {
+pub(crate) async fn save(member: Arc<MemberState>) -> Result<Pieces, NodeError> {
     let saving_guard = member.saving.clone().try_lock_owned();
     let saving_guard =
         saving_guard.map_err(|_| NodeError::Refused("a snapshot is being saved here already".to_owned()))?;
@@ -47,7 +48,7 @@ pub(crate) async fn save(member: Arc<Member>) -> Result<Pieces, NodeError> {
         // Every view of this node from here on has what was acknowledged before this call.
         member.node.read().await.map_err(state_machine::ProposeError::from)?;
         // Unlike a scheduled backup, a file cannot get its MAC later.
-        if let Some(advice) = member.missing_required_mac() {
+        if let Some(advice) = shares_mac::missing_required_mac(&member) {
             return Err(NodeError::Refused(advice));
         }
     }
@@ -113,7 +114,7 @@ fn row_format<'a>(view: &dyn TableView, keyring: &'a Sealed) -> Result<RowFormat
 
 /// One view of the tables, with the head and the keyring. The tables and the keyring file may have different versions for a
 /// moment during a rotation.
-pub(crate) fn begin(member: &Member) -> Result<(Box<dyn TableView + '_>, BackupHead, Sealed), NodeError> {
+pub(crate) fn begin(member: &MemberState) -> Result<(Box<dyn TableView + '_>, BackupHead, Sealed), NodeError> {
     let mut tries = 0;
     loop {
         let view = member.stored_tables();
@@ -128,7 +129,7 @@ pub(crate) fn begin(member: &Member) -> Result<(Box<dyn TableView + '_>, BackupH
 
 /// The head, and the keyring file: of the version `held`, or else of the one that the tables need.
 pub(super) fn head(
-    member: &Member,
+    member: &MemberState,
     view: &dyn TableView,
     held: Option<u64>,
 ) -> Result<(BackupHead, Sealed), NodeError> {
@@ -142,7 +143,8 @@ pub(super) fn head(
     // The keyring is read first, so that a new one is never sealed under a root key that has been replaced.
     let keyring_held = held.unwrap_or(keyring.version);
     let vault = member.keyring.read_version(keyring_held)?;
-    let bytes = vault.keyring_sealed_by(&member.file_seal()?).map_err(NodeError::crypto("sealing the keyring"))?;
+    let bytes =
+        vault.keyring_sealed_by(&shares_mac::file_seal(member)?).map_err(NodeError::crypto("sealing the keyring"))?;
 
     let head = BackupHead {
         format: HEAD_FORMAT,

@@ -3,8 +3,7 @@
 
 use super::save;
 use crate::state::keys::keyring;
-use crate::state::member::Member;
-use crate::tasks::hosting::services;
+use crate::state::member_state::MemberState;
 use crate::{DataDirectory, NodeError};
 use raft::{EngineView, SavedState};
 use state_machine::{Overlay, View as _};
@@ -17,20 +16,20 @@ use store::{Row, StoreError, TableView};
 ///
 /// # Errors
 /// When the node has no keyring, or the disk fails.
-pub(crate) async fn save_to(member: Arc<Member>, path: PathBuf) -> Result<(), NodeError> {
+pub(crate) async fn save_to(member: Arc<MemberState>, path: PathBuf) -> Result<(), NodeError> {
     let saving = move || DataDirectory::replace_by(&path, |file| write(&member, file).map(drop));
     tokio::task::spawn_blocking(saving).await.map_err(failed)?
 }
 
 /// Writes the tables with the rest of the log applied. Returns the numbers of rows and bytes.
-pub(super) fn write(member: &Member, sink: impl Write) -> Result<(u64, u64), NodeError> {
+pub(super) fn write(member: &MemberState, sink: impl Write) -> Result<(u64, u64), NodeError> {
     let tables = member.stored_tables();
     let meta = tables.meta()?;
     let applied = meta.as_deref().and_then(SavedState::read).map_or(0, |standing| standing.applied());
     let tables = EngineView::new(tables, &member.fatal);
 
     let log_end = raft::log_end(&member.engine, &member.fatal)?;
-    let machine = services::machine();
+    let machine = (member.machine)();
     let mut rows = Overlay::new(&tables);
     for command in raft::commands_after(&member.engine, &member.fatal, applied).map_err(failed)? {
         let entry = machine.apply(&command, &rows).map_err(failed)?;

@@ -2,14 +2,14 @@
 
 use crate::NodeError;
 use crate::base::messages::v1::{
-    CreateUserRequest, Credential, CredentialChange, ListAccountsResponse, ListedCredential, ReportedAccessKey,
+    CreateUserRequest, Credential, ListAccountsResponse, ListedCredential, ReportedAccessKey,
 };
+use crate::state::credentials::rejected;
 use crate::state::member::Member;
-use iam::{CredentialStatus, IamError, RootCredential};
+use iam::{CredentialStatus, RootCredential};
 use state_machine::account::{self, AccountState};
 use state_machine::{AccountId, ProposeError, Replica as _, access_version, cluster};
 use std::collections::BTreeSet;
-use std::error::Error as _;
 use std::ops::Range;
 
 /// Numbers of new accounts.
@@ -102,18 +102,6 @@ impl Member {
         });
         Ok(keys.collect())
     }
-
-    /// Enables, disables or deletes an access key, on every node on return. Returns the key's account.
-    pub(crate) async fn change_credential(&self, id: &str, change: CredentialChange) -> Result<AccountId, NodeError> {
-        let owner = self.iam.owner(id).await.map_err(rejected)?;
-        let changed = match change {
-            CredentialChange::Unspecified => return Err(NodeError::Refused("the change is not named".to_owned())),
-            CredentialChange::Enable => self.iam.set_credential_status(&owner, id, CredentialStatus::Active).await,
-            CredentialChange::Disable => self.iam.set_credential_status(&owner, id, CredentialStatus::Inactive).await,
-            CredentialChange::Delete => self.iam.delete_credential(&owner, id).await,
-        };
-        changed.map(|()| owner).map_err(rejected)
-    }
 }
 
 fn credential(account: &AccountId, created: &RootCredential) -> Credential {
@@ -123,9 +111,4 @@ fn credential(account: &AccountId, created: &RootCredential) -> Credential {
         access_key_id: created.access_key_id.to_string(),
         secret_access_key: secret.to_owned(),
     }
-}
-
-pub(super) fn rejected(error: IamError) -> NodeError {
-    let cause = error.source().map(ToString::to_string);
-    NodeError::Refused(cause.unwrap_or_else(|| error.to_string()))
 }

@@ -1,8 +1,8 @@
 //! Changes the record of an account, and finds out which other Regions have the change.
 
-use super::credentials::rejected;
 use crate::NodeError;
 use crate::base::messages::v1::{AccountStateResponse, IdentityRegion};
+use crate::state::credentials::rejected;
 use crate::state::member::Member;
 use crate::state::peer_clusters::heartbeat::Heard;
 use crate::tasks::cluster::membership::feature_level::wait_for_raises;

@@ -8,7 +8,7 @@ use super::lost;
 use super::source::Source;
 use crate::NodeError;
 use crate::base::limits;
-use crate::state::member::Member;
+use crate::state::member_state::MemberState;
 use state_machine::{NodeId, Region, Replica as _};
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
@@ -37,7 +37,7 @@ struct Progress {
 }
 
 /// Copies from every other member while this node is a keeper. Runs until the node stops.
-pub(crate) async fn run(member: Arc<Member>, region: Region) {
+pub(crate) async fn run(member: Arc<MemberState>, region: Region) {
     let mut trigger = member.trigger();
     let mut reported = false;
     let mut copiers = Copiers::new();
@@ -64,7 +64,7 @@ pub(crate) async fn run(member: Arc<Member>, region: Region) {
 }
 
 /// Makes the copiers and the partial mark follow the membership.
-async fn reconcile(member: &Arc<Member>, region: &Region, copiers: &mut Copiers) -> Result<(), NodeError> {
+async fn reconcile(member: &Arc<MemberState>, region: &Region, copiers: &mut Copiers) -> Result<(), NodeError> {
     if member.is_removed() {
         // Its directory stays valid for the time until its removal.
         copiers.clear();
@@ -104,7 +104,7 @@ async fn reconcile(member: &Arc<Member>, region: &Region, copiers: &mut Copiers)
     lost::end_trails(member, region).await
 }
 
-fn start_copier(member: &Arc<Member>, peer: raft::Member) -> Copier {
+fn start_copier(member: &Arc<MemberState>, peer: raft::Member) -> Copier {
     let progress = Arc::new(Progress::default());
     let stop = member.stop.child_token();
     member.tasks.spawn(copy_from(member.clone(), peer, progress.clone(), stop.clone()));
@@ -122,7 +122,7 @@ fn has_caught_up(copiers: &Copiers, other_keepers: &BTreeSet<u64>) -> bool {
     covers_keepers && copiers.values().all(|copier| copier.progress.caught_up.load(Ordering::Acquire))
 }
 
-async fn set_partial(member: &Member, is_partial: bool) -> Result<(), NodeError> {
+async fn set_partial(member: &MemberState, is_partial: bool) -> Result<(), NodeError> {
     let audit = &member.audit;
     if audit.archive.is_partial() == is_partial {
         return Ok(());
@@ -131,7 +131,7 @@ async fn set_partial(member: &Member, is_partial: bool) -> Result<(), NodeError>
     marked.map_err(audit.failed())
 }
 
-async fn copy_from(member: Arc<Member>, peer: raft::Member, progress: Arc<Progress>, stop: CancellationToken) {
+async fn copy_from(member: Arc<MemberState>, peer: raft::Member, progress: Arc<Progress>, stop: CancellationToken) {
     // Also between two connections.
     let _guard = member.audit.add_source(peer.id());
     let copying = async {
@@ -150,7 +150,7 @@ async fn copy_from(member: Arc<Member>, peer: raft::Member, progress: Arc<Progre
 }
 
 /// Alternates between an exchange of all trails and the new records of the peer's own trail.
-async fn follow(member: &Member, peer: &raft::Member, progress: &Progress) -> Result<Infallible, NodeError> {
+async fn follow(member: &MemberState, peer: &raft::Member, progress: &Progress) -> Result<Infallible, NodeError> {
     let mut source = Source::of(member, peer).await?;
     loop {
         let (listing, _) = source.exchange().await?;

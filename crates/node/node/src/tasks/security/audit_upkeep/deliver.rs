@@ -1,7 +1,7 @@
 //! Delivery of the accounts' trails to their buckets, by the leader.
 
 use crate::base::{limits, pace};
-use crate::state::member::Member;
+use crate::state::member_state::MemberState;
 use crate::tasks::hosting::account_tasks::AccountTasks;
 use cloudtrail::{CloudTrail, DueTrails, Undelivered};
 use operation::AccountTask;
@@ -11,7 +11,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
 /// Runs until the node stops.
-pub(crate) async fn run(member: Arc<Member>, cloudtrail: Arc<CloudTrail>, region: Region) {
+pub(crate) async fn run(member: Arc<MemberState>, cloudtrail: Arc<CloudTrail>, region: Region) {
     // Each bucket has its own places, so that one that hangs delays only the trails that write to it.
     let mut tasks_by_bucket: BTreeMap<String, AccountTasks> = BTreeMap::new();
     let delivering = async {
@@ -34,7 +34,7 @@ pub(crate) async fn run(member: Arc<Member>, cloudtrail: Arc<CloudTrail>, region
     member.stopping().run_until_cancelled(delivering).await;
 }
 
-async fn deliver(member: Arc<Member>, cloudtrail: Arc<CloudTrail>, region: Region, trails: DueTrails) {
+async fn deliver(member: Arc<MemberState>, cloudtrail: Arc<CloudTrail>, region: Region, trails: DueTrails) {
     for Undelivered { account, trail, cause } in cloudtrail.deliver(&region, &trails, member.clock.now()).await {
         tracing::warn!(%account, trail, cause, "failed to deliver a trail");
     }

@@ -8,7 +8,7 @@ use crate::state::audit::Audit;
 use crate::state::keys::identity::Identity;
 use crate::state::keys::peer_tls;
 use crate::state::keys::seal::{self, GivenShares};
-use crate::state::member::Member;
+use crate::state::member_state::MemberState;
 use crate::state::peers::known_peers::KnownPeers;
 use crate::state::peers::member_keys::MemberKeys;
 use crate::{Config, DataDirectory, NodeError, SystemClock};
@@ -22,7 +22,7 @@ use std::path::Path;
 ///
 /// # Errors
 /// When none with all trails responds, or the copies cannot be written.
-pub(crate) async fn all_trails(member: &Member) -> Result<(), NodeError> {
+pub(crate) async fn all_trails(member: &MemberState) -> Result<(), NodeError> {
     let audit = &member.audit;
     let expected = expected_blocks(&*member.node.local(), &audit.archive);
     let records = Records::of(member);

@@ -4,7 +4,7 @@ use super::serve::synced_inventory;
 use super::source::{Listing, Source};
 use crate::NodeError;
 use crate::base::limits;
-use crate::state::member::Member;
+use crate::state::member_state::MemberState;
 use futures::future::select_all;
 use state_machine::NodeId;
 
@@ -13,7 +13,7 @@ use state_machine::NodeId;
 ///
 /// # Errors
 /// [`NodeError::Refused`] after [`limits::AUDIT_HANDOVER_TIMEOUT`]. The copying goes on, so a retry can succeed.
-pub(crate) async fn wait_for_copies(member: &Member, leaving: NodeId) -> Result<(), NodeError> {
+pub(crate) async fn wait_for_copies(member: &MemberState, leaving: NodeId) -> Result<(), NodeError> {
     let mut remaining = member.node.status().voters;
     remaining.retain(|voter| voter.id() != leaving);
     let leaving = member.node.members().into_iter().find(|node| node.id() == leaving);
@@ -33,7 +33,7 @@ pub(crate) async fn wait_for_copies(member: &Member, leaving: NodeId) -> Result<
     })
 }
 
-async fn wait_at(member: &Member, voter: &raft::Member, leaving: Option<&Listing>) {
+async fn wait_at(member: &MemberState, voter: &raft::Member, leaving: Option<&Listing>) {
     while !list(member, voter).await.is_ok_and(|remaining| has_copies(&remaining, leaving)) {
         tokio::time::sleep(limits::RECONCILE_INTERVAL).await;
     }
@@ -47,7 +47,7 @@ fn has_copies(remaining: &Listing, leaving: Option<&Listing>) -> bool {
     }
 }
 
-async fn list(member: &Member, node: &raft::Member) -> Result<Listing, NodeError> {
+async fn list(member: &MemberState, node: &raft::Member) -> Result<Listing, NodeError> {
     if node.id() != member.identity.node {
         return Source::of(member, node).await?.list_synced().await;
     }

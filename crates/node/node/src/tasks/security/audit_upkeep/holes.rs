@@ -5,13 +5,13 @@ use super::source::Source;
 use crate::NodeError;
 use crate::base::problems::Problem;
 use crate::base::{limits, pace};
-use crate::state::member::Member;
+use crate::state::member_state::MemberState;
 use audit_trail::Hole;
 use state_machine::Replica as _;
 use std::sync::Arc;
 
 /// Keeps [`Problem::AuditRecordsMissing`] current. Never returns.
-pub(crate) async fn watch(member: Arc<Member>) {
+pub(crate) async fn watch(member: Arc<MemberState>) {
     let mut previous = Vec::new();
     loop {
         pace::sleep(limits::AUDIT_HOLE_INTERVAL).await;
@@ -36,7 +36,7 @@ fn advice(hole: &Hole) -> String {
 }
 
 /// Reads all blocks, soon after a start and once a day, so that damage is repaired while other copies exist.
-pub(crate) async fn scrub(member: Arc<Member>) {
+pub(crate) async fn scrub(member: Arc<MemberState>) {
     let mut pause = limits::SCRUB_DELAY;
     while member.stop.run_until_cancelled(tokio::time::sleep(pause)).await.is_some() {
         pause = limits::SCRUB_INTERVAL;
@@ -51,7 +51,7 @@ pub(crate) async fn scrub(member: Arc<Member>) {
 ///
 /// # Errors
 /// When this node is no keeper, a member does not respond, or `confirmed` is neither that list nor empty.
-pub(crate) async fn accept_loss(member: &Member, confirmed: &[String]) -> Result<Vec<String>, NodeError> {
+pub(crate) async fn accept_loss(member: &MemberState, confirmed: &[String]) -> Result<Vec<String>, NodeError> {
     if member.audit.archive.is_partial() {
         return Err(NodeError::Refused("this node does not have all audit trails: run this at a voter".to_owned()));
     }
@@ -80,7 +80,7 @@ pub(crate) async fn accept_loss(member: &Member, confirmed: &[String]) -> Result
 }
 
 /// The holes whose loss is not accepted. A node with a partial directory reports none: it passes searches on.
-async fn open_holes(member: &Member) -> Result<Vec<Hole>, NodeError> {
+async fn open_holes(member: &MemberState) -> Result<Vec<Hole>, NodeError> {
     let audit = &member.audit;
     if audit.archive.is_partial() || member.is_removed() {
         return Ok(Vec::new());

@@ -6,7 +6,7 @@ use crate::base::limits;
 use crate::base::messages::v1::{
     AuditBlockRecord, AuditKeyRecord, NameAuditBlock, ReplacedAuditKey, RotateAuditKey, SetAuditKey,
 };
-use crate::state::member::Member;
+use crate::state::member_state::MemberState;
 use crate::state::peers::records::{self, command, refusal};
 use audit_trail::{Archive, Link, Links, PublicKey};
 use crypto::{KeyIdentity, KeyPairSpec, Message, Sha, SignatureScheme, Vault};
@@ -138,40 +138,38 @@ impl Command for NameAuditBlock {
     }
 }
 
-impl Member {
-    /// The key that signs audit trails. The first node that needs it makes it.
-    pub(crate) async fn audit_key(&self, region: &Region) -> Result<AuditKeyRecord, NodeError> {
-        if let Some(key) = get_message(&*self.node.local(), key_row().as_bytes()) {
-            return Ok(key);
-        }
-
-        // Another node may win the race. So the proposal's error counts only if there is still no key afterwards.
-        let outcome = self.propose(SetAuditKey { key: Some(self.generate_audit_key(region)?) }).await;
-        let view = self.node.read().await.map_err(ProposeError::from)?;
-        let failure = || outcome.err().unwrap_or_else(|| NodeError::Refused("the cluster has no key yet".to_owned()));
-        get_message(&*view, key_row().as_bytes()).ok_or_else(failure)
+/// The key that signs audit trails. The first node that needs it makes it.
+pub(crate) async fn audit_key(member: &MemberState, region: &Region) -> Result<AuditKeyRecord, NodeError> {
+    if let Some(key) = get_message(&*member.node.local(), key_row().as_bytes()) {
+        return Ok(key);
     }
 
-    /// Replaces the key. Returns the fingerprint of the new one.
-    pub(crate) async fn rotate_audit_key(&self, region: &Region) -> Result<String, NodeError> {
-        let key = self.generate_audit_key(region)?;
-        let fingerprint = PublicKey::new(key.public_key.clone()).fingerprint();
-        self.propose(RotateAuditKey { key: Some(key) }).await?;
-        Ok(fingerprint)
-    }
+    // Another node may win the race. So the proposal's error counts only if there is still no key afterwards.
+    let outcome = member.propose(SetAuditKey { key: Some(generate_audit_key(member, region)?) }).await;
+    let view = member.node.read().await.map_err(ProposeError::from)?;
+    let failure = || outcome.err().unwrap_or_else(|| NodeError::Refused("the cluster has no key yet".to_owned()));
+    get_message(&*view, key_row().as_bytes()).ok_or_else(failure)
+}
 
-    fn generate_audit_key(&self, region: &Region) -> Result<AuditKeyRecord, NodeError> {
-        let key_pair = self.vault.new_key_pair(&identity(region), KeyPairSpec::P256);
-        let key_pair = key_pair.map_err(NodeError::crypto("making the key for audit trails"))?;
-        Ok(AuditKeyRecord { sealed: key_pair.sealed, public_key: key_pair.public_key, replaced: Vec::new() })
-    }
+/// Replaces the key. Returns the fingerprint of the new one.
+pub(crate) async fn rotate_audit_key(member: &MemberState, region: &Region) -> Result<String, NodeError> {
+    let key = generate_audit_key(member, region)?;
+    let fingerprint = PublicKey::new(key.public_key.clone()).fingerprint();
+    member.propose(RotateAuditKey { key: Some(key) }).await?;
+    Ok(fingerprint)
+}
 
-    /// Names a block in the log.
-    pub(crate) async fn name_audit_block(&self, trail: String, block: &Link) -> Result<(), NodeError> {
-        let sha256 = hex::decode(&block.sha256).unwrap_or_default();
-        let block = Some(AuditBlockRecord { number: block.number, sha256 });
-        self.propose(NameAuditBlock { trail, block }).await
-    }
+fn generate_audit_key(member: &MemberState, region: &Region) -> Result<AuditKeyRecord, NodeError> {
+    let key_pair = member.vault.new_key_pair(&identity(region), KeyPairSpec::P256);
+    let key_pair = key_pair.map_err(NodeError::crypto("making the key for audit trails"))?;
+    Ok(AuditKeyRecord { sealed: key_pair.sealed, public_key: key_pair.public_key, replaced: Vec::new() })
+}
+
+/// Names a block in the log.
+pub(crate) async fn name_audit_block(member: &MemberState, trail: String, block: &Link) -> Result<(), NodeError> {
+    let sha256 = hex::decode(&block.sha256).unwrap_or_default();
+    let block = Some(AuditBlockRecord { number: block.number, sha256 });
+    member.propose(NameAuditBlock { trail, block }).await
 }
 
 #[cfg(test)]

@@ -1,16 +1,17 @@
 //! Closes the audit trails that nobody writes any longer: those of removed nodes, and those that a node has abandoned.
 
+use super::key;
 use super::key::{named_blocks, sign};
 use super::serve::inventory;
 use super::source::Source;
 use crate::NodeError;
-use crate::state::member::Member;
+use crate::state::member_state::MemberState;
 use crate::state::peers::records::is_removed;
 use audit_trail::{Holding, Inventory, TrailName};
 use state_machine::{NodeId, Region, Replica as _};
 
 /// Signs the last records of each such trail, once every other member has sent its copy of them.
-pub(super) async fn end_trails(member: &Member, region: &Region) -> Result<(), NodeError> {
+pub(super) async fn end_trails(member: &MemberState, region: &Region) -> Result<(), NodeError> {
     let candidates = candidates(member);
     if candidates.is_empty() {
         return Ok(());
@@ -31,7 +32,7 @@ pub(super) async fn end_trails(member: &Member, region: &Region) -> Result<(), N
 }
 
 /// The open trails whose node was removed, or has another open one.
-fn candidates(member: &Member) -> Vec<TrailName> {
+fn candidates(member: &MemberState) -> Vec<TrailName> {
     let archive = &member.audit.archive;
     let mut open = archive.offered();
     open.retain(|trail| !archive.has_ended(trail));
@@ -42,7 +43,7 @@ fn candidates(member: &Member) -> Vec<TrailName> {
 }
 
 /// Fetches what a peer has of `trails`, and returns its inventory.
-async fn fetch_from(member: &Member, peer: &raft::Member, trails: &[TrailName]) -> Result<Inventory, NodeError> {
+async fn fetch_from(member: &MemberState, peer: &raft::Member, trails: &[TrailName]) -> Result<Inventory, NodeError> {
     let mut source = Source::of(member, peer).await?;
     let listing = source.list().await?;
     for trail in trails {
@@ -57,8 +58,8 @@ async fn fetch_from(member: &Member, peer: &raft::Member, trails: &[TrailName]) 
     }))
 }
 
-async fn end(member: &Member, region: Region, trail: TrailName) -> Result<(), NodeError> {
-    let key = member.audit_key(&region).await?;
+async fn end(member: &MemberState, region: Region, trail: TrailName) -> Result<(), NodeError> {
+    let key = key::audit_key(member, &region).await?;
     // The last block of each trail, as recorded in the tables.
     let others = named_blocks(&*member.node.local());
     let vault = member.vault.clone();

@@ -8,7 +8,7 @@ use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::{SearchAuditTrailsRequest, SearchAuditTrailsResponse};
 use crate::state::audit::Audit;
-use crate::state::member::Member;
+use crate::state::member_state::MemberState;
 use crate::state::peers::dial::dial;
 use crate::state::peers::records;
 use async_trait::async_trait;
@@ -82,7 +82,7 @@ impl Trails for Records {
 }
 
 impl Records {
-    pub(crate) fn of(member: &Member) -> Self {
+    pub(crate) fn of(member: &MemberState) -> Self {
         Self {
             audit: member.audit.clone(),
             node: member.node.clone(),

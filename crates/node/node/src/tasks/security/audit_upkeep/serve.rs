@@ -3,7 +3,7 @@
 use super::key::key_row;
 use crate::base::limits;
 use crate::base::messages::v1::{AuditKeyRecord, CopyAuditTrailRequest, CopyAuditTrailResponse};
-use crate::state::member::Member;
+use crate::state::member_state::MemberState;
 use crate::state::peers::records;
 use audit_trail::{Archive, Inventory, Piece, TrailName};
 use state_machine::{NodeId, Replica as _, get_message};
@@ -13,7 +13,10 @@ use std::time::Duration;
 use tonic::Status;
 
 /// Responds to CopyAuditTrail.
-pub(crate) async fn respond(member: &Member, request: CopyAuditTrailRequest) -> Result<CopyAuditTrailResponse, Status> {
+pub(crate) async fn respond(
+    member: &MemberState,
+    request: CopyAuditTrailRequest,
+) -> Result<CopyAuditTrailResponse, Status> {
     let failed = |cause: io::Error| Status::internal(cause.to_string());
     let archive = &member.audit.archive;
     // Before the trails: once the mark is cleared, they are all there.
@@ -43,7 +46,7 @@ pub(crate) async fn respond(member: &Member, request: CopyAuditTrailRequest) -> 
 }
 
 /// What this node has.
-pub(super) async fn inventory(member: &Member) -> io::Result<Inventory> {
+pub(super) async fn inventory(member: &MemberState) -> io::Result<Inventory> {
     // Before the trails, so that they have everything that came from these nodes.
     let removed = records::nodes(&*member.node.local()).into_iter().filter(|node| !node.belongs());
     let dismissed = removed.map(|node| node.node_id).filter(|id| !member.audit.has_source(NodeId(*id))).collect();
@@ -59,7 +62,7 @@ pub(super) async fn inventory(member: &Member) -> io::Result<Inventory> {
 }
 
 /// As [`inventory`], but with this node's latest records, and all of it is on disk.
-pub(super) async fn synced_inventory(member: &Member) -> io::Result<Inventory> {
+pub(super) async fn synced_inventory(member: &MemberState) -> io::Result<Inventory> {
     member.audit.sync().await?;
     let listed = inventory(member).await?;
     member.audit.run(Archive::sync_copies).await?;

@@ -1,12 +1,13 @@
 //! Keeps the audit trails within their space, at the expense of the accounts that exceed their share of it.
 
 use super::capacity::capacity;
+use super::key;
 use super::key::sign;
 use super::sign::time;
 use crate::NodeError;
 use crate::base::config::LiveConfig;
 use crate::base::{limits, pace};
-use crate::state::member::Member;
+use crate::state::member_state::MemberState;
 use audit_trail::{Census, Deletions};
 use state_machine::{Replica as _, feature_level};
 use std::io::ErrorKind;
@@ -15,7 +16,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use tokio::time::Instant;
 
 /// Runs until the node stops. It is a task of its own, because the first pass reads all blocks.
-pub(crate) async fn run(member: Arc<Member>, config: LiveConfig) {
+pub(crate) async fn run(member: Arc<MemberState>, config: LiveConfig) {
     let stop = member.stop.clone();
     let mut sharing = Sharing { member, config, census: Arc::default(), succeeded_at: Instant::now() };
     let mut reported = false;
@@ -33,13 +34,13 @@ pub(crate) async fn run(member: Arc<Member>, config: LiveConfig) {
 }
 
 /// True once every node can copy excerpts. Until then, the oldest files are deleted whole.
-pub(super) fn is_shared(member: &Member) -> bool {
+pub(super) fn is_shared(member: &MemberState) -> bool {
     // A node that rebuilds its tables does not know the level yet.
     feature_level::of(&*member.node.local()) >= feature_level::AUDIT_EXCERPTS || member.audit.archive.has_excerpts()
 }
 
 struct Sharing {
-    member: Arc<Member>,
+    member: Arc<MemberState>,
     config: LiveConfig,
     census: Arc<Mutex<Census>>,
     /// When the trails were last within their space, or shortened.
@@ -79,7 +80,7 @@ impl Sharing {
     async fn share(&self, capacity: u64) -> Result<Deletions, NodeError> {
         let region = self.config.get().region();
         let stop = self.member.stop.clone();
-        let Some(key) = stop.run_until_cancelled(self.member.audit_key(&region)).await.transpose()? else {
+        let Some(key) = stop.run_until_cancelled(key::audit_key(&self.member, &region)).await.transpose()? else {
             return Ok(Deletions::new());
         };
 

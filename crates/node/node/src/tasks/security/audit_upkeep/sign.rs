@@ -1,13 +1,14 @@
 //! Signs the records of this node's trail, block by block, and deletes old ones.
 
 use super::capacity::capacity;
+use super::key;
 use super::key::{key_row, named_blocks, publish, sign};
 use super::shares;
 use crate::NodeError;
 use crate::base::config::{Limits, LiveConfig};
 use crate::base::messages::v1::{AuditKeyRecord, AuditStatus};
 use crate::base::{limits, pace};
-use crate::state::member::Member;
+use crate::state::member_state::MemberState;
 use audit_trail::{Archive, BLOCK_BYTES, Links, Removed, RetentionLimits};
 use state_machine::{Region, Replica as _, get_message};
 use std::io::ErrorKind;
@@ -16,7 +17,7 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 /// Looks after this node's trail until the node stops. Ends it then, so that the next start knows that nothing is missing.
-pub(crate) async fn run(member: Arc<Member>, config: LiveConfig) {
+pub(crate) async fn run(member: Arc<MemberState>, config: LiveConfig) {
     let region = config.get().region();
     let mut upkeep = Upkeep {
         member,
@@ -48,7 +49,7 @@ pub(crate) async fn run(member: Arc<Member>, config: LiveConfig) {
 }
 
 struct Upkeep {
-    member: Arc<Member>,
+    member: Arc<MemberState>,
     region: Region,
     config: LiveConfig,
     /// The public key that was last written beside the trails.
@@ -87,7 +88,7 @@ impl Upkeep {
         if has_records || audit.archive.names().len() > 1 || self.is_key_committed() {
             // Get the key before the first block is due. At shutdown there may be no leader to commit it, and an auditor
             // needs it for the copies of the peers' trails.
-            let key = self.member.audit_key(&self.region).await?;
+            let key = key::audit_key(&self.member, &self.region).await?;
             self.publish(key).await?;
         }
 
@@ -126,7 +127,7 @@ impl Upkeep {
 
         let member = self.member.clone();
         let region = self.region.clone();
-        let key = tokio::time::timeout(limits::AUDIT_KEY_TIMEOUT, member.audit_key(&region)).await;
+        let key = tokio::time::timeout(limits::AUDIT_KEY_TIMEOUT, key::audit_key(&member, &region)).await;
         let key = key.map_err(|_| NodeError::Refused("the key for audit trails was not made in time".to_owned()))??;
         self.publish(key.clone()).await?;
 
@@ -149,7 +150,7 @@ impl Upkeep {
         if is_new && has_elapsed(self.checkpoint_tried_at, limits::AUDIT_NAME_INTERVAL) {
             // Record the attempt first, so that a failure is retried only after the interval.
             self.checkpoint_tried_at = Some(Instant::now());
-            self.member.name_audit_block(archive.own().to_string(), &last).await?;
+            key::name_audit_block(&self.member, archive.own().to_string(), &last).await?;
             self.checkpoint_tried_at = Some(Instant::now());
             self.checkpointed_block = last.number;
         }

@@ -4,7 +4,7 @@ use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::{AuditKeyRecord, CopyAuditTrailRequest, CopyAuditTrailResponse};
 use crate::state::audit::{Audit, SourceGuard};
-use crate::state::member::Member;
+use crate::state::member_state::MemberState;
 use crate::state::peers::dial::{Peer, dial};
 use audit_trail::{Archive, Holding, Inventory, Ledger, Piece, TrailName};
 use raft::PeerName;
@@ -41,7 +41,7 @@ pub(super) enum Copied {
 }
 
 impl Source {
-    pub(super) async fn of(member: &Member, peer: &raft::Member) -> Result<Self, NodeError> {
+    pub(super) async fn of(member: &MemberState, peer: &raft::Member) -> Result<Self, NodeError> {
         let name = PeerName { node: peer.id(), cluster: member.cluster() };
         Self::connect(&member.audit, &peer.peer_addr, name, member.client_tls()).await
     }

@@ -9,6 +9,7 @@ use crate::base::limits;
 use crate::base::messages::v1::TakeKeyringRequest;
 use crate::state::keys::keyring;
 use crate::state::member::Member;
+use crate::state::member_state::MemberState;
 use crate::state::peers::dial::dial;
 use crate::state::peers::{records, roles};
 use crypto::{Expected, KeyringStatus};
@@ -193,7 +194,7 @@ impl Member {
 
 /// Stores the next version of the keyring on behalf of the peer that made it, if the log announces that version.
 pub(crate) async fn take(member: &Member, from: &PeerName, next: KeyringStatus) -> Result<(), NodeError> {
-    let Member { keyring, node, .. } = member;
+    let MemberState { keyring, node, .. } = &*member.state;
     let (peer, committed, announced) = {
         // This node may not have applied the announcement yet.
         let view = node.read().await.map_err(state_machine::ProposeError::from)?;

@@ -13,6 +13,7 @@ use crate::state::keys::seal::{self, ticket};
 use crate::state::member::Member;
 use crate::state::peers::records;
 use crate::state::root_keys;
+use crate::tasks::security::shares_mac;
 use crate::{Config, DataDirectory, NodeError};
 use crypto::{KeyringStatus, RootKey, Stanza};
 use state_machine::Replica as _;
@@ -25,11 +26,6 @@ const SEALS_ITSELF: &str =
     "the key of the seal kms is in this cluster, which cannot unseal itself after a full stop: add another seal";
 
 impl Member {
-    /// The seals that unseal this node.
-    pub(crate) fn seals(&self) -> Seals {
-        self.seals.lock().unwrap_or_else(PoisonError::into_inner).clone()
-    }
-
     /// Seals this node's secrets with the seals of a configuration file.
     ///
     /// # Errors
@@ -153,7 +149,7 @@ pub(crate) async fn check(member: Arc<Member>) {
                 tried.retain(|seal| seal.kind != SealConfig::Peers.kind());
             }
             let broken = tried.into_iter().find(|seal| !seal.opens).map(describe_broken_seal);
-            member.problems.set(Problem::Seal, broken.or_else(|| member.missing_required_mac()));
+            member.problems.set(Problem::Seal, broken.or_else(|| shares_mac::missing_required_mac(&member)));
         }
     };
     member.stopping().run_until_cancelled(rounds).await;

@@ -1,7 +1,7 @@
 //! A member as the crate `recovery` sees it.
 
 use crate::base::messages::v1::CredentialChange;
-use crate::state::member::Member;
+use crate::state::member_state::MemberState;
 use async_trait::async_trait;
 use crypto::Vault;
 use recovery::progress::Stages;
@@ -11,7 +11,7 @@ use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
 
 #[async_trait]
-impl Host for Member {
+impl Host for MemberState {
     fn replica(&self) -> &dyn Replica {
         &*self.node
     }
