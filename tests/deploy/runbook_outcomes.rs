@@ -265,7 +265,7 @@ fn wait_until_empty(machine: &Machine) -> Result<()> {
 #[test]
 fn no_page_or_message_says_to_empty_a_data_directory() -> Result<()> {
     let mut files = Vec::new();
-    for directory in ["deploy", "docs", "crates/node/node/src", "crates/lockstep/src"] {
+    for directory in ["deploy", "docs", "crates/node", "crates/lockstep/src"] {
         collect_files(&checkout().join(directory), &mut files)?;
     }
     ensure!(files.contains(&checkout().join(RUNBOOK)), "the search misses the runbook");

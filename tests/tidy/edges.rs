@@ -26,12 +26,13 @@ fn edges() -> BTreeMap<String, BTreeSet<String>> {
         .collect()
 }
 
-/// Checks that only the `allowed` crates depend directly on the crate named `dependency`.
+/// Checks that only the `allowed` crates depend directly on the crate named `dependency`. `node-*` allows all parts of `node`.
 fn check(edges: &BTreeMap<String, BTreeSet<String>>, dependency: &str, allowed: &[&str]) {
     let dependents: BTreeSet<&str> =
         edges.iter().filter(|(_, to)| to.contains(dependency)).map(|(from, _)| from.as_str()).collect();
     assert!(!dependents.is_empty(), "no crate depends on {dependency}: is the name right?");
-    let forbidden: Vec<_> = dependents.iter().filter(|name| !allowed.contains(name)).collect();
+    let is_allowed = |name: &str| allowed.contains(&name) || (name.starts_with("node-") && allowed.contains(&"node-*"));
+    let forbidden: Vec<_> = dependents.iter().filter(|name| !is_allowed(name)).collect();
     assert!(forbidden.is_empty(), "{forbidden:?} must not know {dependency}");
 }
 
@@ -43,20 +44,20 @@ fn restricted_dependencies_are_used_by_their_crates_only() {
         ("rocksdb", &["store"]),
         ("aes-gcm", &["crypto"]),
         ("rcgen", &["crypto", "tests"]),
-        ("store", &["raft", "node", "recovery", "simulation", "fuzz"]),
-        ("recovery", &["node", "fuzz"]),
-        ("raft", &["node", "recovery", "simulation"]),
-        ("gateway", &["node", "fuzz"]),
+        ("store", &["raft", "node", "node-*", "recovery", "simulation", "fuzz"]),
+        ("recovery", &["node", "node-*", "fuzz"]),
+        ("raft", &["node", "node-*", "recovery", "simulation"]),
+        ("gateway", &["node", "node-config", "node-keys", "fuzz"]),
         ("node", &["lockstep", "simulation"]),
         // `lockstep login` receives the browser's redirect.
         ("axum", &["cli", "gateway", "node", "raft", "tests"]),
-        ("oauth2", &["node"]),
+        ("oauth2", &["node-identity-providers"]),
         // `lockstep dev` serves its control interface.
         ("hyper", &["gateway", "lockstep", "raft", "client", "load-generator", "outbound", "tests"]),
-        ("keystore", &["node"]),
+        ("keystore", &["node", "node-config"]),
         ("cryptoki", &["keystore"]),
-        ("rotators", &["node"]),
-        ("public-ca", &["node"]),
+        ("rotators", &["node", "node-config"]),
+        ("public-ca", &["node-config"]),
         ("instant-acme", &["public-ca", "tests"]),
         ("lettre", &["outbound"]),
         ("aws-sigv4", &["outbound", "client", "tests", "fuzz"]),

@@ -10,9 +10,6 @@ const LAYERS: [&str; 5] = ["process", "lifecycle", "tasks", "state", "base"];
 /// The directory whose modules lie one level deeper, grouped by subject.
 const GROUPED_LAYER: &str = "tasks";
 
-/// Names that the crate's root exports from a module, for paths such as `crate::DataDirectory`.
-const EXPORTED: &[(&str, &str)] = &[("DataDirectory", "state::disk")];
-
 /// Returns the modules of the crate that a source names, as `directory::module`.
 fn used(source: &str) -> BTreeSet<String> {
     let code: String = source.lines().filter(|line| !line.trim_start().starts_with("//")).collect();
@@ -27,8 +24,7 @@ fn used(source: &str) -> BTreeSet<String> {
             }
             Some(rest) => names.extend(first_parts(rest).into_iter().map(|(module, _)| format!("{name}::{module}"))),
             None => {
-                let exported = EXPORTED.iter().find(|(export, _)| *export == name);
-                names.insert(exported.map_or(name, |(_, module)| module).to_owned());
+                names.insert(name.to_owned());
             }
         }
     }

@@ -11,19 +11,16 @@ fn each_crash_point_has_a_unique_name_and_a_step() {
     let points = faulty::points().expect("the sources are readable");
     assert!(points.len() >= POINTS_MIN, "{} crash points", points.len());
 
-    // A name is unique, and starts with its crate, such as `store.append.written`.
+    // A name is unique, and starts with its crate, such as `store.append.written`. The parts of `node` count as `node`.
     let mut names = BTreeSet::new();
     for (name, path) in &points {
         let parts: Vec<&str> = name.split('.').collect();
         let is_word =
             |part: &&str| !part.is_empty() && part.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'_');
         assert!(parts.len() >= 2 && parts.iter().all(is_word), "{name} is no dotted name");
-        assert_eq!(
-            crate::crate_of(path).replace('-', "_"),
-            parts[0],
-            "{name} names another crate than {}",
-            path.display()
-        );
+        let owner = crate::crate_of(path);
+        let prefix = if owner.starts_with("node-") { "node".to_owned() } else { owner.replace('-', "_") };
+        assert_eq!(prefix, parts[0], "{name} names another crate than {}", path.display());
         assert!(names.insert(name.as_str()), "{name} is at two places");
     }
 

@@ -67,10 +67,10 @@ fn text_files_of_users_are_read_by_textfile() {
         "node/node/src/base/resources.rs",
         "node/node/src/lifecycle/start/recovery.rs",
         "node/node/src/process/admin/support_bundle.rs",
-        "node/node/src/state/disk",
-        "node/node/src/state/keys/identity.rs",
+        "node/node-disk",
+        "node/node-keys/src/identity.rs",
         "node/node/src/state/soft_policies.rs",
-        "node/node/src/tasks/disaster_recovery/backup/supersession.rs",
+        "node/node-backup/src/supersession.rs",
         "node/node/src/tasks/cluster/membership/removal.rs",
         "replication/store",
     ];

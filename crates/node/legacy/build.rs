@@ -4,7 +4,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     let include = "../../../proto/state";
     let services =
         ["iam", "kms", "legacy", "secretsmanager", "ssm"].map(|name| format!("lockstep/{name}/v1/{name}.proto"));
-    let node = ["backup", "records"].map(|name| format!("lockstep/node/v1/{name}.proto"));
+    let node = ["backup", "commands", "records"].map(|name| format!("lockstep/node/v1/{name}.proto"));
     let files: Vec<String> = services.into_iter().chain(node).collect();
     for file in &files {
         println!("cargo::rerun-if-changed={include}/{file}");

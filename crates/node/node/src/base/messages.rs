@@ -1,18 +1,11 @@
-//! The messages of the admin socket, of the peers' calls and of this crate's records.
-
-use std::ops::AddAssign;
+//! The commands that this crate applies, in one module with the messages of the crates below it.
 
 /// Generated from `proto/state/lockstep/node/v1`.
 #[allow(missing_docs, clippy::all)]
 pub mod v1 {
-    pub use recovery::messages::*;
+    pub use node_audit::v1::*;
+    pub use node_backup::v1::*;
+    pub use node_records::v1::*;
 
     tonic::include_proto!("lockstep.node.v1");
-}
-
-impl AddAssign for v1::CallCounts {
-    fn add_assign(&mut self, other: Self) {
-        self.calls = self.calls.saturating_add(other.calls);
-        self.throttled = self.throttled.saturating_add(other.throttled);
-    }
 }

@@ -1,14 +1,7 @@
-//! What every other module builds on: configuration, limits, errors and messages.
+//! What every other module builds on: limits, messages, and facts about the build and the machine.
 
 pub(crate) mod aws_regions;
-pub(crate) mod clock;
 pub(crate) mod commit;
-pub(crate) mod config;
-pub(crate) mod error;
 pub(crate) mod limits;
-pub(crate) mod log_writer;
 pub(crate) mod messages;
-pub(crate) mod pace;
-pub(crate) mod problems;
-pub(crate) mod redaction;
 pub(crate) mod resources;

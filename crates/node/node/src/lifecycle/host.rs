@@ -2,11 +2,11 @@
 //! development cluster may serve several, each with its own data directory, keyring, Raft group and admin socket.
 
 use crate::base::messages::v1::ReloadResponse;
-use crate::base::problems::Found;
 use crate::lifecycle::ports::client_port::ClientPort;
 use crate::lifecycle::supervisor::Supervisor;
 use crate::{Config, ConfigError, Hosted, NodeError};
 use futures::future::{join_all, try_join_all};
+use node_base::problems::Found;
 use state_machine::Clock;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};

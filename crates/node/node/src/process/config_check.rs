@@ -1,9 +1,10 @@
 //! Checks a configuration without running its node: whether the files that it names can be used.
 
-use crate::base::config::Tls;
-use crate::state::keys::{client_tls, seal::open_key_file};
-use crate::tasks::delivery::buckets::ConfiguredBuckets;
+use crate::state::client_tls;
 use crate::{Config, NodeError, SealConfig};
+use node_buckets::ConfiguredBuckets;
+use node_config::Tls;
+use node_keys::seal::open_key_file;
 use tracing::level_filters::LevelFilter;
 
 /// Loads the certificate of the clients' port, its key, and the seal. Changes nothing. Returns a warning for each fault with which

@@ -2,8 +2,8 @@
 
 use super::traces::TraceExport;
 use crate::Config;
-use crate::base::config::LogFormat;
-use crate::base::{limits, log_writer};
+use node_base::log_writer;
+use node_config::LogFormat;
 use std::sync::OnceLock;
 use tracing_subscriber::layer::SubscriberExt as _;
 use tracing_subscriber::util::SubscriberInitExt as _;
@@ -19,7 +19,7 @@ pub struct Logging {
 
 impl Drop for Logging {
     fn drop(&mut self) {
-        log_writer::stderr().flush(limits::LOG_FLUSH_TIMEOUT);
+        log_writer::stderr().flush(node_base::limits::LOG_FLUSH_TIMEOUT);
     }
 }
 

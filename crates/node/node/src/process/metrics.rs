@@ -9,13 +9,10 @@ mod regions;
 mod replicas;
 
 use crate::base::commit::commit;
-use crate::base::problems::Problem;
-use crate::base::{limits, log_writer, resources};
+use crate::base::{limits, resources};
 use crate::lifecycle::host::Host;
 use crate::lifecycle::supervisor::Supervisor;
 use crate::process::{accept, hardening};
-use crate::state::peers::records;
-use crate::tasks::disaster_recovery::backup::presence;
 use crate::tasks::disaster_recovery::new_material;
 use crate::tasks::hosting::due_queue;
 use crate::tasks::security::deleted_values;
@@ -29,6 +26,10 @@ use hyper_util::server::conn::auto;
 use hyper_util::service::TowerToHyperService;
 use metrics::Label;
 use metrics_exporter_prometheus::{Matcher, PrometheusBuilder, PrometheusHandle};
+use node_backup::presence;
+use node_base::log_writer;
+use node_base::problems::Problem;
+use node_records::records;
 use recovery::backup_catalogue;
 use state_machine::{Replica as _, Timestamp, shredding};
 use std::fmt::Write as _;
@@ -201,7 +202,7 @@ fn measure_region(supervisor: &Supervisor, labels: Vec<Label>) {
 
     gauge("lockstep_disk_encrypted", f64::from(u8::from(member.disk_encryption().is_encrypted)));
     gauge("lockstep_keyring_version", member.keyring.held().map_or(0, |held| held.version) as f64);
-    let needed = crate::state::keys::keyring::committed(&member.node.local()).map_or(0, |needed| needed.status.version);
+    let needed = node_keys::keyring::committed(&member.node.local()).map_or(0, |needed| needed.status.version);
     gauge("lockstep_keyring_committed_version", needed as f64);
     gauge("lockstep_due_oldest_seconds", due_queue::overdue_seconds(&*member.node.local(), member.time()));
 

@@ -2,9 +2,9 @@
 
 use super::{config_check, logging};
 use crate::base::messages::v1::ReloadResponse;
-use crate::base::problems::Problem;
 use crate::lifecycle::host::Host;
 use crate::{Config, ConfigError, NodeError};
+use node_base::problems::Problem;
 
 /// Applies the options that need no restart, and lists those that need one. An invalid file changes nothing.
 /// The node reports a needed restart or an invalid file as a problem, until the next reload or restart.

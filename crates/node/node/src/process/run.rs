@@ -59,7 +59,7 @@ pub async fn serve(
             Ok(()) => ended_at = Some(Instant::now()),
             // The last reads of the previous start may hold the database a moment longer.
             Err(_) if ended_at.is_some_and(|at| at.elapsed() < limits::BOOTSTRAP_TIMEOUT) => {
-                sleep(limits::ADMISSION_RETRY).await;
+                sleep(node_base::limits::ADMISSION_RETRY).await;
             }
             failed => return failed,
         }

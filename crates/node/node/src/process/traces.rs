@@ -3,8 +3,8 @@
 //! <https://opentelemetry.io/docs/specs/otlp/>
 
 use crate::Config;
-use crate::base::config::Traces;
 use crate::base::limits::TRACES_TIMEOUT;
+use node_config::Traces;
 use opentelemetry::KeyValue;
 use opentelemetry::trace::TracerProvider as _;
 use opentelemetry_otlp::{ExporterBuildError, SpanExporter, WithExportConfig as _};

@@ -1,12 +1,12 @@
 //! Detects a copy of a node's data directory, such as in a cloned VM, while the original runs. Both would vote as the same member.
 
 use crate::NodeError;
-use crate::state::keys::identity::Identity;
-use crate::state::keys::peer_tls;
-use crate::state::peers::dial::is_reachable;
-use crate::state::peers::known_peers::KnownPeers;
-use crate::state::peers::member_keys::MemberKeys;
-use crate::state::peers::records;
+use node_keys::identity::Identity;
+use node_keys::peer_tls;
+use node_peers::dial::is_reachable;
+use node_peers::known_peers::KnownPeers;
+use node_peers::member_keys::MemberKeys;
+use node_records::records;
 use state_machine::{NodeId, View};
 use std::sync::Arc;
 

@@ -2,14 +2,13 @@
 
 use crate::base::limits;
 use crate::base::messages::v1::{DiskEncryption, StatusResponse, TableComparison};
-use crate::state::member_state::MemberState;
 use crate::state::peer_clusters::PeerClusters;
-use crate::state::peers::leadership::hand_over;
 use crate::state::recent_calls::RecentCalls;
-use crate::state::succession;
 use crate::state::threads::Threads;
 use access::Rates;
 use kms::KeyCounts;
+use node_peers::leadership::hand_over;
+use node_state::{MemberState, succession};
 use operation::Jobs;
 use state_machine::NodeId;
 use std::ops::Deref;
@@ -72,7 +71,7 @@ impl Member {
     /// Whether the database is encrypted, and why a rekey is not finished.
     pub(crate) fn disk_encryption(&self) -> DiskEncryption {
         let shown = self.disk_encryption.lock().unwrap_or_else(std::sync::PoisonError::into_inner).clone();
-        DiskEncryption { problem: self.problems.found().remove(&crate::base::problems::Problem::DiskKey), ..shown }
+        DiskEncryption { problem: self.problems.found().remove(&node_base::problems::Problem::DiskKey), ..shown }
     }
 
     /// The oldest epoch on this node's disk; `None` if there may be previous copies of the keyring.

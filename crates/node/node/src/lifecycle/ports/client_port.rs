@@ -2,17 +2,14 @@
 //! Further ones are served from the moment at which they are ready: those of the configuration, and in a development cluster those
 //! that callers name.
 
-use crate::base::config::{ConfigError, LiveConfig, Tls};
 use crate::base::messages::v1::Removal;
-use crate::base::problems::{Found, Problem, Problems};
 use crate::base::resources;
 use crate::base::{aws_regions, limits};
 use crate::lifecycle::ports;
 use crate::lifecycle::ports::region_requests::RegionRequests;
-use crate::state::audit::AuditRecorder;
-use crate::state::keys::client_port_certificate::OwnCertificate;
-use crate::state::keys::client_tls;
-use crate::state::keys::client_tls::ClientCertificate;
+use crate::state::client_port_certificate::OwnCertificate;
+use crate::state::client_tls;
+use crate::state::client_tls::ClientCertificate;
 use crate::state::member::Member;
 use crate::state::peer_clusters::standing;
 use crate::state::threads::Threads;
@@ -27,6 +24,9 @@ use access::{Caller, Directory as _, Rights, VpcEndpoint};
 use acm::Acm;
 use futures::future::BoxFuture;
 use gateway::{Development, Gateway, Proxies, Readiness, Services, StartRegion};
+use node_base::problems::{Found, Problem, Problems};
+use node_config::{ConfigError, LiveConfig, Tls};
+use node_state::audit::AuditRecorder;
 use operation::{Fault, FaultKind, NoRegion, RegionCommand, RegionResponse, Regions, receive};
 use state_machine::{Clock, Region, Replica as _, Timestamp, Unavailable, View, cluster};
 use std::sync::{Arc, OnceLock, PoisonError, RwLock, Weak};
@@ -259,7 +259,7 @@ impl ClientPort {
 
         self.configure_gateways();
         let configured = self.config().limits.connections;
-        let is_default = configured == limits::CONNECTIONS_DEFAULT;
+        let is_default = configured == node_config::limits::CONNECTIONS_DEFAULT;
         let expected = if is_default { limits::CONNECTIONS_EXPECTED } else { configured };
         if let (count, fix) = resources::connections(configured)
             && count < expected
@@ -334,10 +334,10 @@ impl ClientPort {
             let mut trigger = member.trigger();
             // `advance::follow` catches up with the home Region's time, which may have been advanced.
             while member.unready().is_some() || advance::follow(&member, home).await.is_err() {
-                trigger.next(limits::REGION_READY_INTERVAL, limits::RECONCILE_INTERVAL).await;
+                trigger.next(limits::REGION_READY_INTERVAL, node_base::limits::RECONCILE_INTERVAL).await;
             }
             while home.share_accounts_with(&member).await.is_err() {
-                trigger.next(limits::REGION_READY_INTERVAL, limits::RECONCILE_INTERVAL).await;
+                trigger.next(limits::REGION_READY_INTERVAL, node_base::limits::RECONCILE_INTERVAL).await;
             }
             if let Some(gateway) = gateway.upgrade() {
                 gateway.add_region(this.services(&member, served, home));
@@ -440,7 +440,7 @@ impl Readiness for ClientPort {
     }
 
     fn pause(&self, interval: std::time::Duration) -> std::time::Duration {
-        crate::base::pace::aligned(interval)
+        node_base::pace::aligned(interval)
     }
 }
 

@@ -3,7 +3,6 @@
 //! Every call needs a member's certificate, except admission, ticket decryption and the notice of a later incarnation.
 
 use crate::NodeError;
-use crate::base::config::{ConfigError, check_address, require_dns_label};
 use crate::base::limits;
 use crate::base::messages::v1::peer_service_server::{PeerService, PeerServiceServer};
 use crate::base::messages::v1::{
@@ -21,28 +20,28 @@ use crate::base::messages::v1::{DigestTablesRequest, TableDigests};
 use crate::base::messages::v1::{RateUse, ReportRateUsesRequest, ReportRateUsesResponse};
 use crate::base::messages::v1::{SearchAuditTrailsRequest, SearchAuditTrailsResponse};
 use crate::state::clone_check;
-use crate::state::keys::identity::Identity;
-use crate::state::keys::keyring;
-use crate::state::keys::keyring::Keyring;
-use crate::state::keys::own_identity::OwnIdentity;
 use crate::state::member::{Member, StatusSlot};
 use crate::state::peer_clusters::port::{PATHS, RegionPort};
-use crate::state::peers::dial::is_reachable;
-use crate::state::peers::join_token;
-use crate::state::peers::known_peers::KnownPeers;
-use crate::state::peers::{leadership, records};
 use crate::state::recent_calls::RecentCalls;
-use crate::state::recovery_claim::{RecoveryClaim, begun_by};
-use crate::state::root_keys;
 use crate::tasks::cluster::membership::addresses::AddressBook;
 use crate::tasks::cluster::membership::voter_health;
 use crate::tasks::cluster::table_comparison::digest;
-use crate::tasks::security::audit_upkeep::search::{self, Records};
-use crate::tasks::security::audit_upkeep::serve;
 use crate::tasks::security::rotation::{new_keyring, node_certificate};
 use access::Rates;
 use crypto::{CryptoError, KeyHash, KeyringStatus, Ticket, Vault, sha256};
 use futures::stream::{self, BoxStream};
+use node_audit::search::{self, Records};
+use node_audit::serve;
+use node_config::{ConfigError, check_address, require_dns_label};
+use node_keys::identity::Identity;
+use node_keys::keyring;
+use node_keys::keyring::Keyring;
+use node_keys::own_identity::OwnIdentity;
+use node_peers::dial::is_reachable;
+use node_peers::known_peers::KnownPeers;
+use node_peers::{join_token, leadership};
+use node_records::{records, root_keys};
+use node_state::recovery_claim::{RecoveryClaim, begun_by};
 use raft::{Caller, CallerStatus, ExtraRoutes, NodeSlot, PeerName, SharedTls};
 use state_machine::{Clock, Command, NodeId, Refusal, Replica as _, RequestId, Timestamp, cluster, feature_level};
 use std::net::{IpAddr, SocketAddr};
@@ -58,7 +57,7 @@ const OPEN_PATHS: [&str; 3] = [
 
 /// The services on the peers' port beside Raft.
 pub(crate) fn routes(port: PeerPort, other_clusters: RegionPort) -> ExtraRoutes {
-    let service = PeerServiceServer::new(port).max_decoding_message_size(limits::PEER_MESSAGE_BYTES_MAX);
+    let service = PeerServiceServer::new(port).max_decoding_message_size(node_peers::limits::PEER_MESSAGE_BYTES_MAX);
     ExtraRoutes {
         routes: tonic::service::Routes::new(service).add_service(other_clusters.server()),
         open_paths: &OPEN_PATHS,
@@ -362,7 +361,7 @@ impl PeerService for PeerPort {
         let peer_succession = request.into_inner().succession.filter(|_| is_member);
         let owner = self.owner()?;
         let serves = owner.unready().is_none();
-        let ended_ids = crate::state::succession::ended_ids(&owner.node.local());
+        let ended_ids = node_state::succession::ended_ids(&owner.node.local());
         let exchange =
             tokio::spawn(async move { owner.hear_of(peer_succession).await.map(|()| owner.known_succession()) });
         let succession = exchange.await.map_err(failed)?.map_err(failed)?;
@@ -569,10 +568,11 @@ fn check_admission(node: &AdmitNode) -> Result<(), ConfigError> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::state::peers::member_keys::MemberKeys;
-    use crate::state::{keys::identity::wrap_key, keys::peer_tls};
     use crate::{Config, DataDirectory, SystemClock};
     use crypto::{DevSeal, NodeKeyPair};
+    use node_keys::identity::wrap_key;
+    use node_keys::peer_tls;
+    use node_peers::member_keys::MemberKeys;
     use raft::{ClusterId, Incarnation};
     use std::path::Path;
     use tonic::Code;

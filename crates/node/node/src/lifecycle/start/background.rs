@@ -1,26 +1,27 @@
 //! The background tasks of a member.
 
-use crate::base::config::LiveConfig;
-use crate::base::{limits, pace};
-use crate::state::disk::{scrub, space, space::Space};
-use crate::state::keys::keyring;
+use crate::base::limits;
 use crate::state::member::Member;
-use crate::state::peers::known_peers;
 use crate::tasks::cluster::membership::{addresses, feature_level, reconciler, removal};
 use crate::tasks::cluster::sites::{fencing, kept_encryption};
 use crate::tasks::cluster::{cluster_time, deleted_files, leader_probe, low_space, problem_watch, table_comparison};
-use crate::tasks::disaster_recovery::backup;
 use crate::tasks::disaster_recovery::new_material;
 use crate::tasks::hosting::due_queue;
 use crate::tasks::hosting::services::sealed;
 use crate::tasks::identities::accounts::rate_sharing;
 use crate::tasks::identities::accounts::stored_bytes;
 use crate::tasks::regions::comparison;
-use crate::tasks::security::audit_upkeep::{copy, holes, shares, sign};
 use crate::tasks::security::key_inventory;
 use crate::tasks::security::rekey;
 use crate::tasks::security::rotation::{epoch_retirement, node_certificate, root_key, seals, shredding};
 use crate::{Config, DataDirectory};
+use node_audit::{copy, holes, shares, sign};
+use node_base::pace;
+use node_config::LiveConfig;
+use node_disk::space::Space;
+use node_disk::{scrub, space};
+use node_keys::keyring;
+use node_peers::known_peers;
 use operation::Jobs;
 use state_machine::Replica as _;
 use std::sync::Arc;
@@ -49,7 +50,7 @@ pub(crate) fn start(member: &Arc<Member>, live: &LiveConfig, jobs: Jobs) {
     spawn_until_stop(member, kept_encryption::run(member.clone(), config.limits.disk_reserve_bytes));
     spawn_until_stop(member, new_material::watch(member.clone()));
     spawn_until_stop(member, comparison::run(member.clone()));
-    spawn_until_stop(member, backup::sign_of_life::keep(member.state.clone(), live.clone()));
+    spawn_until_stop(member, node_backup::sign_of_life::keep(member.state.clone(), live.clone()));
     member.tasks.spawn(addresses::keep_current(member.clone()));
     member.tasks.spawn(feature_level::run(member.clone()));
     spawn_until_stop(member, stored_bytes::count_existing_rows(member.clone()));
@@ -71,9 +72,9 @@ pub(crate) fn start(member: &Arc<Member>, live: &LiveConfig, jobs: Jobs) {
     member.tasks.spawn(shares::run(member.state.clone(), live.clone()));
     member.tasks.spawn(holes::scrub(member.state.clone()));
     spawn_until_stop(member, holes::watch(member.state.clone()));
-    member.tasks.spawn(backup::run(member.state.clone(), live.clone(), sealed::kinds));
-    member.tasks.spawn(backup::presence::watch(member.state.clone(), live.clone()));
-    member.tasks.spawn(backup::supersession::watch(member.state.clone(), live.clone()));
+    member.tasks.spawn(node_backup::run(member.state.clone(), live.clone(), sealed::kinds));
+    member.tasks.spawn(node_backup::presence::watch(member.state.clone(), live.clone()));
+    member.tasks.spawn(node_backup::supersession::watch(member.state.clone(), live.clone()));
 
     assert!(member.jobs.set(jobs).is_ok(), "services start once");
     member.tasks.spawn(due_queue::run_jobs(member.clone()));
@@ -104,9 +105,10 @@ async fn keep_keyring_current(member: Arc<Member>) {
         if !failure.is_empty() && failure != last_failure {
             tracing::warn!(cause = failure, "the node is not ready: its keyring is not the committed one");
         }
-        let idle = if failure.is_empty() { limits::IDLE_INTERVAL } else { limits::RECONCILE_INTERVAL };
+        let idle =
+            if failure.is_empty() { node_base::limits::IDLE_INTERVAL } else { node_base::limits::RECONCILE_INTERVAL };
         last_failure = failure;
-        if !trigger.next(limits::RECONCILE_INTERVAL, idle).await {
+        if !trigger.next(node_base::limits::RECONCILE_INTERVAL, idle).await {
             return;
         }
     }

@@ -1,12 +1,12 @@
 //! Rejects a data directory that a later version wrote, before anything in it changes. It is not damaged, and must not be quarantined.
 
-use crate::state::disk::{database, quarantine};
-use crate::state::keys::identity;
-use crate::state::peers::known_peers;
-use crate::state::succession;
 use crate::{Config, DataDirectory, NodeError};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use crypto::{KeyringFile, RootSeal};
+use node_disk::{database, quarantine};
+use node_keys::identity;
+use node_peers::known_peers;
+use node_state::succession;
 use prost::Message as _;
 use recovery::UnknownFormat;
 use serde_json::Value;

@@ -1,12 +1,12 @@
 //! The state on a member's own disk, opened before it runs.
 
 use super::formats;
-use crate::state::disk::database;
-use crate::state::keys::identity::Identity;
-use crate::state::keys::keyring::Keyring;
-use crate::state::keys::seal::{self, GivenShares};
 use crate::{Config, DataDirectory, NodeError};
 use crypto::RootSeal;
+use node_disk::database;
+use node_keys::identity::Identity;
+use node_keys::keyring::Keyring;
+use node_keys::seal::{self, GivenShares};
 use std::sync::Arc;
 use store::Engine;
 

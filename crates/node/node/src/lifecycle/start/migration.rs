@@ -6,13 +6,12 @@
 //! 3. The keyring is encrypted under a root key.
 //! 4. The identity is encrypted under that root key. Until then, the migration is pending.
 
-use crate::base::limits;
 use crate::base::messages::v1::RenewNodeKey;
-use crate::state::disk::quarantine;
 use crate::state::member::Member;
-use crate::state::peers::records;
 use crate::{DataDirectory, NodeError};
 use legacy::{MigrateTables, is_legacy};
+use node_disk::quarantine;
+use node_records::records;
 use state_machine::{ProposeError, Replica as _, cluster};
 use store::rocks::Preview;
 
@@ -57,7 +56,7 @@ pub(crate) async fn run(member: &Member) {
             reported = cause.to_string();
             tracing::warn!(%cause, "failed to migrate the node's data; retrying");
         }
-        tokio::time::sleep(limits::RECONCILE_INTERVAL).await;
+        tokio::time::sleep(node_base::limits::RECONCILE_INTERVAL).await;
     }
     tracing::info!("migrated the node's data");
 }

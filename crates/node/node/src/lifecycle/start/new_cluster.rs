@@ -2,8 +2,8 @@
 
 use crate::base::limits;
 use crate::state::member::Member;
-use crate::state::peers::records;
 use crate::{DataDirectory, NodeError};
+use node_records::records;
 use state_machine::feature_level::{self, RaiseFeatureLevel};
 use state_machine::{Attempt, Command, ProposeError, Replica as _, RequestId, Unavailable};
 use std::future::Future;
@@ -58,7 +58,7 @@ pub(crate) async fn end_on_failure<T>(
     // Reads in flight hold the database a moment longer.
     let deadline = Instant::now() + limits::BOOTSTRAP_TIMEOUT;
     while database.strong_count() > 0 && Instant::now() < deadline {
-        sleep(limits::ADMISSION_RETRY).await;
+        sleep(node_base::limits::ADMISSION_RETRY).await;
     }
     Err(cause)
 }
@@ -83,7 +83,7 @@ pub(crate) async fn propose_first<C: Command + Clone>(member: &Member, command: 
             cause => return Err(cause.into()),
         }
 
-        sleep(limits::ADMISSION_RETRY).await;
+        sleep(node_base::limits::ADMISSION_RETRY).await;
         attempt.is_retry = true;
     }
 }

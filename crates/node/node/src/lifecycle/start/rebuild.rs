@@ -4,24 +4,23 @@
 //! the old id by the new one. The old database is removed only after the new identity is on disk. A rebuild that a crash interrupts
 //! continues at the next start, or can be retried: the node keeps the key that it asked with, and the same key gets the same id.
 
-use crate::base::limits;
 use crate::base::messages::v1::{AdmitResponse, ReadmitRequest};
 use crate::lifecycle::start::join::own_key;
 use crate::lifecycle::start::local_state::LocalState;
 use crate::lifecycle::start::succession;
-use crate::state::disk::database;
-use crate::state::disk::quarantine::{self, Finding};
-use crate::state::keys::disk_keys::{self, WrappedDiskKeys};
-use crate::state::keys::identity::{Identity, wrap_key};
-use crate::state::keys::keyring::{Keyring, needed_to_join};
-use crate::state::keys::peer_tls;
-use crate::state::keys::seal::{self, GivenShares, NextRootKey};
-use crate::state::peers::dial::dial;
-use crate::state::peers::known_peers::KnownPeers;
-use crate::state::peers::member_keys::MemberKeys;
-use crate::state::succession::{keep_rejoin_file, successors};
 use crate::{Config, DataDirectory, NodeError};
 use crypto::{Expected, RootSeal};
+use node_disk::database;
+use node_disk::quarantine::{self, Finding};
+use node_keys::disk_keys::{self, WrappedDiskKeys};
+use node_keys::identity::{Identity, wrap_key};
+use node_keys::keyring::{Keyring, needed_to_join};
+use node_keys::peer_tls;
+use node_keys::seal::{self, GivenShares, NextRootKey};
+use node_peers::dial::dial;
+use node_peers::known_peers::KnownPeers;
+use node_peers::member_keys::MemberKeys;
+use node_state::succession::{keep_rejoin_file, successors};
 use raft::{ClusterId, Incarnation};
 use rustls::ClientConfig;
 use state_machine::{NodeId, feature_level};
@@ -164,7 +163,7 @@ async fn request_readmission(
     tls: &Arc<ClientConfig>,
     request: &ReadmitRequest,
 ) -> Result<AdmitResponse, NodeError> {
-    let deadline = Instant::now() + limits::ADMISSION_TIMEOUT;
+    let deadline = Instant::now() + node_base::limits::ADMISSION_TIMEOUT;
     loop {
         let mut last_error = identity_lost();
         for (address, name) in peers {
@@ -187,7 +186,7 @@ async fn request_readmission(
         if Instant::now() >= deadline {
             return Err(last_error);
         }
-        sleep(limits::ADMISSION_RETRY).await;
+        sleep(node_base::limits::ADMISSION_RETRY).await;
     }
 }
 

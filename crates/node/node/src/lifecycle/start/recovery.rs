@@ -11,11 +11,11 @@ use crate::lifecycle::start::abandoned_rejoin;
 use crate::lifecycle::start::fork_position;
 use crate::lifecycle::start::local_state::{LocalState, open_database, reject_other_cluster};
 use crate::lifecycle::start::new_cluster::propose_fork;
-use crate::state::disk::{database, quarantine};
-use crate::state::keys::identity::Identity;
-use crate::state::keys::seal::{self, GivenShares};
 use crate::state::member::{Member, raft_member};
 use crate::{Config, DataDirectory, NodeError};
+use node_disk::{database, quarantine};
+use node_keys::identity::Identity;
+use node_keys::seal::{self, GivenShares};
 use raft::Incarnation;
 use std::sync::Arc;
 use store::Engine;
@@ -138,7 +138,7 @@ pub(crate) async fn finish(
     faults::point("node.recovery.agreed");
 
     tracing::warn!(incarnation = %member.identity.incarnation, "recovered the cluster with this node as its only member");
-    DataDirectory::remove(&crate::state::succession::path(directory.root()))?;
+    DataDirectory::remove(&node_state::succession::path(directory.root()))?;
     fork_position::forget(directory)?;
     DataDirectory::remove(&directory.recovery())
 }

@@ -5,26 +5,24 @@
 //! new node id and, unless the operator keeps it, a new CA. As with a bootstrap, it is a member once its identity is on disk; a failed restore leaves an empty
 //! directory, and a crash leaves the bootstrap marker.
 
-use crate::base::limits;
 use crate::base::messages::v1::{BackupHead, RestoreCluster, RestoreSnapshotRequest};
 use crate::lifecycle::start::bootstrap::new_authority;
 use crate::lifecycle::start::copy_identity::CopyIdentity;
 use crate::lifecycle::start::local_state::{LocalState, require_loopback};
 use crate::lifecycle::start::new_cluster::{all_or_nothing, end_on_failure, propose_first, propose_fork};
 use crate::lifecycle::start::{formats, member};
-use crate::state::disk::{database, quarantine};
-use crate::state::keys::disk_keys::{self, WrappedDiskKeys};
-use crate::state::keys::identity::{Identity, wrap_key};
-use crate::state::keys::keyring::Keyring;
-use crate::state::keys::seal::{self, FileOpener, OpenError};
 use crate::state::member::{Member, raft_member};
-use crate::tasks::disaster_recovery::backup::sign_of_life;
-use crate::tasks::disaster_recovery::snapshot_file;
 use crate::tasks::security::rotation::node_certificate;
 use crate::{Config, DataDirectory, NodeError};
 use crypto::{CertificateAuthority, KeyringFile, NodeKeyPair, RootSeal, Vault};
+use node_backup::{sign_of_life, snapshot_file};
+use node_disk::{database, quarantine};
+use node_keys::disk_keys::{self, WrappedDiskKeys};
+use node_keys::identity::{Identity, wrap_key};
+use node_keys::keyring::Keyring;
+use node_keys::seal::{self, FileOpener, OpenError};
 use raft::{ClusterId, EngineView, Incarnation, PeerName, SavedState};
-use recovery::snapshot_file::{BackupError, Reader};
+use recovery::snapshot_file::Reader;
 use state_machine::{Clock, NodeId, Replica as _, Timestamp, View};
 use std::io::{self, BufWriter, Read, Write};
 use std::sync::Arc;
@@ -358,18 +356,12 @@ pub(super) async fn blocking<T: Send + 'static>(
     joined.unwrap_or_else(|_| Err(NodeError::Refused("the node failed; see its log".to_owned())))
 }
 
-impl From<BackupError> for NodeError {
-    fn from(cause: BackupError) -> Self {
-        Self::Refused(cause.to_string())
-    }
-}
-
 /// Passes the pieces to a blocking thread, a few at a time.
 pub(crate) fn blocking_reader(mut pieces: Streaming<RestoreSnapshotRequest>) -> PieceSource {
     let (sender, receiver) = mpsc::channel(PIECES_WAITING_MAX);
     tokio::spawn(async move {
         loop {
-            let next = tokio::time::timeout(limits::SNAPSHOT_STALL_TIMEOUT, pieces.message()).await;
+            let next = tokio::time::timeout(node_backup::limits::SNAPSHOT_STALL_TIMEOUT, pieces.message()).await;
             let piece = match next {
                 Err(_) => Err("the file stopped coming"),
                 Ok(Err(_)) => Err("the operator hung up"),

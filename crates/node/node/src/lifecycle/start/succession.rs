@@ -7,13 +7,13 @@ use crate::base::messages::v1::{Succession, TakeOver};
 use crate::lifecycle::start::local_state::LocalState;
 use crate::lifecycle::start::new_cluster::propose_first;
 use crate::lifecycle::start::recovery::change_incarnation;
-use crate::state::disk::quarantine;
-use crate::state::keys::identity::Identity;
-use crate::state::keys::seal::GivenShares;
 use crate::state::member::{Member, raft_member};
-use crate::state::peers::records;
-use crate::state::succession::{self, Next};
 use crate::{Config, DataDirectory, NodeError};
+use node_disk::quarantine;
+use node_keys::identity::Identity;
+use node_keys::seal::GivenShares;
+use node_records::records;
+use node_state::succession::{self, Next};
 use raft::{EngineView, Incarnation};
 use state_machine::{NodeId, Replica as _};
 

@@ -9,12 +9,10 @@ use crate::base::messages::v1::{
 use crate::lifecycle::start::bootstrap::{BootstrapOptions, bootstrap};
 use crate::lifecycle::start::join::join;
 use crate::lifecycle::start::restore::{RestoreOptions, blocking_reader, restore};
-use crate::state::keys::identity::Identity;
-use crate::state::keys::seal::FileOpener;
-use crate::tasks::disaster_recovery::backup::presence;
-use crate::tasks::disaster_recovery::backup::{self, SnapshotFile};
-use crate::tasks::security::shares_mac;
 use crypto::{RootKey, RootSeal};
+use node_backup::{SnapshotFile, presence, shares_mac};
+use node_keys::identity::Identity;
+use node_keys::seal::FileOpener;
 use recovery::restore::RestoreLog;
 use state_machine::Replica as _;
 use std::io::{BufReader, Read};
@@ -71,7 +69,7 @@ impl Supervisor {
         }
 
         let opener = self.file_opener();
-        let found = backup::find(&self.config(), &opener, at).await?;
+        let found = node_backup::find(&self.config(), &opener, at).await?;
 
         // The file exists only in a pipe of this process, so its root key needs no stanzas.
         let seal = RootSeal::new(RootKey::generate(), &[], Vec::new()).map_err(NodeError::crypto("making the seal"))?;
@@ -84,7 +82,7 @@ impl Supervisor {
     pub(crate) async fn list_backups(&self) -> Result<ListBackupsResponse, NodeError> {
         match self.member() {
             Some(member) => presence::list_backups(member, &self.config()).await,
-            None => backup::presence::list_bucket(&self.config(), &self.file_opener()).await,
+            None => node_backup::presence::list_bucket(&self.config(), &self.file_opener()).await,
         }
     }
 

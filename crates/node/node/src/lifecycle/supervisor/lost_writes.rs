@@ -7,14 +7,13 @@ use super::Supervisor;
 use super::resources::{account_or_first, lock_scratch_database};
 use crate::base::messages::v1::lost_write::State;
 use crate::base::messages::v1::{BackupRecord, Inheritance, LostWritesRequest, LostWritesResponse, LostWritesSource};
-use crate::state::keys::seal::FileOpener;
 use crate::state::member::Member;
-use crate::state::succession;
 use crate::tasks::cluster::membership::status;
-use crate::tasks::disaster_recovery::backup;
-use crate::tasks::disaster_recovery::backup::inheritance;
 use crate::tasks::identities::lost_identities::{self, Task};
 use crate::{Config, DataDirectory, NodeError};
+use node_backup::inheritance;
+use node_keys::seal::FileOpener;
+use node_state::succession;
 use recovery::Past;
 use recovery::inherited_backups;
 use recovery::lost_writes::{self, Mode, Position};
@@ -243,8 +242,10 @@ impl Source {
 
     async fn open(&self, member: &Member, config: &Config, opener: &FileOpener<'_>) -> Result<Arc<Past>, NodeError> {
         match self {
-            Self::NodeFile(path) | Self::OperatorFile(path) => backup::open_file(member, config, opener, path).await,
-            Self::Backup(backup) => backup::open_backup(member, config, backup).await,
+            Self::NodeFile(path) | Self::OperatorFile(path) => {
+                node_backup::open_file(member, config, opener, path).await
+            }
+            Self::Backup(backup) => node_backup::open_backup(member, config, backup).await,
         }
     }
 

@@ -6,11 +6,10 @@ use crate::base::messages::v1::restore_resources_request::Resource;
 use crate::base::messages::v1::{RestoreResourcesRequest, RestoreResourcesResponse, RestoredResource};
 use crate::state::member::Member;
 use crate::tasks::cluster::membership::feature_level;
-use crate::tasks::disaster_recovery::backup;
-use crate::tasks::disaster_recovery::backup::inheritance;
 use crate::tasks::hosting::services;
 use access::{Authority, SoftPolicies};
 use audit_record::Recorder;
+use node_backup::inheritance;
 use operation::{Handlers, Host, Service as _};
 use recovery::Past;
 use recovery::restore::{self, RestoreContext, RestoreLog, Wanted};
@@ -78,9 +77,9 @@ impl Supervisor {
             if names_seal || may_lack_key {
                 inheritance::inherit_backups(member, &config, &opener).await?;
             }
-            backup::open_past(member, &config, request.at).await?
+            node_backup::open_past(member, &config, request.at).await?
         } else {
-            backup::open_file(member, &config, &opener, request.file.as_ref()).await?
+            node_backup::open_file(member, &config, &opener, request.file.as_ref()).await?
         };
 
         // A deleted value needs the newest level. The backup is chosen first, because a later one may lack that value.

@@ -6,12 +6,12 @@ use crate::lifecycle::start::local_state::LocalState;
 use crate::lifecycle::start::rebuild::{REBUILD, REPLACE_INSTEAD, rebuild, resume};
 use crate::lifecycle::start::{abandoned_rejoin, formats, member, migration, recovery, succession};
 use crate::state::clone_check;
-use crate::state::disk::quarantine::{self, Finding};
-use crate::state::disk::space::Space;
-use crate::state::keys::identity::Identity;
-use crate::state::succession::Next;
-use crate::tasks::disaster_recovery::backup::supersession;
 use crate::{DataDirectory, NodeError};
+use node_backup::supersession;
+use node_disk::quarantine::{self, Finding};
+use node_disk::space::Space;
+use node_keys::identity::Identity;
+use node_state::succession::Next;
 use raft::EngineView;
 use std::sync::Arc;
 
@@ -58,7 +58,7 @@ impl Supervisor {
 
         let failure = match cause {
             NodeError::Sealed(_) => StartFailure::Sealed(cause.to_string()),
-            _ if matches!(crate::state::succession::read(self.directory.root()), Ok(Some((_, Next::Rejoin)))) => {
+            _ if matches!(node_state::succession::read(self.directory.root()), Ok(Some((_, Next::Rejoin)))) => {
                 StartFailure::Rejoining(format!(
                     "the standby site was promoted, and this node cannot rejoin yet: {cause}. If that site has lost its \
                      majority, run `lockstep operator recover` on the node that responds"

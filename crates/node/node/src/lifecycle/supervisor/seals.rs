@@ -2,13 +2,12 @@
 
 use super::Supervisor;
 use super::start_failure::StartFailure;
-use crate::base::config::SealConfig;
-use crate::base::limits;
 use crate::base::messages::v1::{GiveShareResponse, ListSealsResponse, MigrateSealsResponse};
-use crate::state::keys::seal::{self, FileOpener};
 use crate::state::member::Member;
-use crate::tasks::security::shares_mac;
 use crate::{Config, NodeError};
+use node_backup::shares_mac;
+use node_config::SealConfig;
+use node_keys::seal::{self, FileOpener};
 use std::path::Path;
 
 impl Supervisor {
@@ -27,7 +26,7 @@ impl Supervisor {
 
         if let Some(member) = self.member() {
             self.forget_shares_later();
-            response.kept_seconds = limits::GIVEN_SHARES_LIFETIME.as_secs();
+            response.kept_seconds = node_keys::limits::GIVEN_SHARES_LIFETIME.as_secs();
 
             let keys = shares_mac::given_mac_keys(member, &self.shares);
             if let Err(cause) = shares_mac::store_mac_keys(member, &keys).await {
@@ -110,9 +109,9 @@ impl Supervisor {
     fn forget_shares_later(&self) {
         let this = self.me.clone();
         tokio::spawn(self.stop.clone().run_until_cancelled_owned(async move {
-            tokio::time::sleep(limits::GIVEN_SHARES_LIFETIME).await;
+            tokio::time::sleep(node_keys::limits::GIVEN_SHARES_LIFETIME).await;
             if let Some(this) = this.upgrade() {
-                this.shares.forget_older_than(limits::GIVEN_SHARES_LIFETIME);
+                this.shares.forget_older_than(node_keys::limits::GIVEN_SHARES_LIFETIME);
             }
         }));
     }

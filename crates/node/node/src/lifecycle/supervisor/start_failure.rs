@@ -2,7 +2,7 @@
 
 use crate::base::limits;
 use crate::base::messages::v1::Phase;
-use crate::state::disk::quarantine::Finding;
+use node_disk::quarantine::Finding;
 use std::time::Duration;
 
 /// Why a node does not start. The process stays up: it would fail again after each restart, and could not respond to its operator.
@@ -27,7 +27,7 @@ impl StartFailure {
         match self {
             StartFailure::Quarantined(..) | StartFailure::Clone(_) => None,
             StartFailure::DiskFull => Some(limits::DISK_FULL_RETRY),
-            StartFailure::Sealed(_) | StartFailure::Rejoining(_) => Some(limits::UNSEAL_RETRY),
+            StartFailure::Sealed(_) | StartFailure::Rejoining(_) => Some(node_base::limits::UNSEAL_RETRY),
         }
     }
 

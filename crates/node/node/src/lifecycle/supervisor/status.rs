@@ -2,12 +2,12 @@
 
 use super::Supervisor;
 use crate::base::commit::commit;
-use crate::base::log_writer;
 use crate::base::messages::v1::{Phase, StatusResponse};
-use crate::base::problems::{Found, Problem};
 use crate::lifecycle::start::migration;
-use crate::state::disk::space;
 use crate::tasks::cluster::membership::status;
+use node_base::log_writer;
+use node_base::problems::{Found, Problem};
+use node_disk::space;
 use raft::DiskSpace;
 use state_machine::feature_level;
 use std::sync::atomic::Ordering;

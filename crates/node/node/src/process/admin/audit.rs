@@ -231,7 +231,7 @@ async fn first_account(supervisor: &Supervisor) -> Option<AccountId> {
             if let Some(cluster) = cluster::record(&member.node.local()) {
                 return cluster.default_account.parse().ok();
             }
-            tokio::time::sleep(limits::ADMISSION_RETRY).await;
+            tokio::time::sleep(node_base::limits::ADMISSION_RETRY).await;
         }
     };
     tokio::time::timeout(limits::FIRST_ENTRIES_TIMEOUT, known).await.ok()?

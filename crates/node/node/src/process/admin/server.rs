@@ -55,14 +55,11 @@ use crate::process::accept;
 use crate::process::reload;
 use crate::state::member::Member;
 use crate::tasks::cluster::membership::status;
-use crate::tasks::disaster_recovery::backup;
-use crate::tasks::disaster_recovery::backup::inheritance;
-use crate::tasks::disaster_recovery::snapshot_file;
 use crate::tasks::identities::other_regions;
 use crate::tasks::regions;
-use crate::tasks::security::audit_upkeep::key;
-use crate::tasks::security::audit_upkeep::{fetch, holes};
 use crate::{DataDirectory, Hosted, NodeError};
+use node_audit::{fetch, holes, key};
+use node_backup::{inheritance, snapshot_file};
 
 use futures::StreamExt as _;
 use futures::stream::{self, BoxStream};
@@ -471,7 +468,7 @@ impl AdminService for Admin {
         if self.supervisor.config().backup.is_none() {
             return Err(Status::failed_precondition("this node has no [backup] configured"));
         }
-        let backup = backup::run_backup(&self.member()?.state).await.map_err(command_failed)?;
+        let backup = node_backup::run_backup(&self.member()?.state).await.map_err(command_failed)?;
         Ok(Response::new(RunBackupResponse { backup: Some(backup) }))
     }
 

@@ -2,12 +2,13 @@
 //! records are left out, and URLs are cut behind their host, because passwords and tokens are often a part of them.
 
 use crate::base::messages::v1::{GetSupportBundleResponse, StatusResponse};
-use crate::base::redaction::cut_urls;
-use crate::base::{log_writer, resources};
+use crate::base::resources;
 use crate::lifecycle::host::Host;
 use crate::lifecycle::supervisor::Supervisor;
 use crate::process::metrics;
 use crate::tasks::cluster::membership::status;
+use node_base::log_writer;
+use node_config::redaction::cut_urls;
 use std::fmt::Write as _;
 
 const REDACTED: &str = "[redacted]";

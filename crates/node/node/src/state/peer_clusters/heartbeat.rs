@@ -1,7 +1,7 @@
 //! What a heartbeat tells about a peer cluster. Nothing of it is stored, so it never outlives the peer's incarnation.
 
 use crate::base::messages::v1::HeartbeatResponse;
-use crate::state::succession;
+use node_state::succession;
 use state_machine::{Region, View, cluster, feature_level};
 
 /// The result of a heartbeat.

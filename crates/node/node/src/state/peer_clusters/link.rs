@@ -2,13 +2,13 @@
 
 use super::heartbeat::Heard;
 use crate::NodeError;
-use crate::base::config::PeerCluster;
 use crate::base::limits;
 use crate::base::messages::v1::region_service_client::RegionServiceClient;
 use crate::base::messages::v1::{ApplyInRegionRequest, ApplyInRegionResponse, CopyIdentitiesRequest};
-use crate::state::keys::own_identity::OwnIdentity;
-use crate::state::keys::peer_tls;
-use crate::state::peers::dial::{ANY_MEMBER, channel};
+use node_config::PeerCluster;
+use node_keys::own_identity::OwnIdentity;
+use node_keys::peer_tls;
+use node_peers::dial::{ANY_MEMBER, channel};
 use operation::{NoRegion, RegionCommand, RegionResponse};
 use state_machine::Outcome;
 use std::future::Future;
@@ -189,7 +189,7 @@ impl Link {
         F: Fn() -> Fut,
         Fut: Future<Output = Result<T, CallError>>,
     {
-        let deadline = Instant::now() + limits::PEER_CALL_TIMEOUT;
+        let deadline = Instant::now() + node_peers::limits::PEER_CALL_TIMEOUT;
         let mut last = Err(CallError::Node(NodeError::Refused("the configuration names no node".to_owned())));
         for _ in &self.cluster.addresses {
             let index = self.lock().address;

@@ -23,7 +23,7 @@ pub(crate) struct PeerClusters {
 impl PeerClusters {
     /// Opens no connection yet.
     pub(crate) fn new(config: &Config) -> Self {
-        let link = |cluster: &crate::base::config::PeerCluster| (cluster.region(), Link::new(cluster.clone()));
+        let link = |cluster: &node_config::PeerCluster| (cluster.region(), Link::new(cluster.clone()));
         let links = config.peer_clusters.iter().map(link).collect();
         Self { links, own_region: config.region(), home: config.home_of_identities() }
     }

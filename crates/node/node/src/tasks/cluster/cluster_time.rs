@@ -15,7 +15,9 @@ use tokio::time::Instant;
 pub(crate) async fn tick(member: Arc<Member>) {
     let mut trigger = member.trigger();
     let mut since = Instant::now();
-    while !member.identity.dev && trigger.next(limits::RECONCILE_INTERVAL, limits::IDLE_INTERVAL).await {
+    while !member.identity.dev
+        && trigger.next(node_base::limits::RECONCILE_INTERVAL, node_base::limits::IDLE_INTERVAL).await
+    {
         let elapsed = u64::try_from(since.elapsed().as_millis()).unwrap_or(u64::MAX).min(2 * TICK_MILLIS);
         let (has_feature_level, is_due) = {
             let view = member.node.local();

@@ -1,11 +1,12 @@
 //! Writes files of the data directory again that another program has deleted, while this process still has their content. The
 //! engine does so for the database. Without this, the loss would show only at the next start.
 
-use crate::base::problems::Problem;
-use crate::base::{limits, pace};
+use crate::base::limits;
 use crate::state::member::Member;
-use crate::state::succession;
 use crate::{DataDirectory, NodeError, SealConfig};
+use node_base::pace;
+use node_base::problems::Problem;
+use node_state::succession;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

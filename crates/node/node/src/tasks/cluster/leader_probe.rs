@@ -1,7 +1,8 @@
 //! Calls the leader once a second, so that a node is ready only while it could serve a client.
 
-use crate::base::{limits, pace};
+use crate::base::limits;
 use crate::state::member::Member;
+use node_base::pace;
 use raft::ProbeError;
 use std::sync::{Arc, PoisonError};
 use tokio::time::Instant;

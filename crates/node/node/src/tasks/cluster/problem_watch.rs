@@ -2,11 +2,11 @@
 
 use crate::base::limits;
 use crate::base::messages::v1::Inheritance;
-use crate::base::problems::Problem;
-use crate::state::keys::expiry;
 use crate::state::member::Member;
-use crate::state::succession;
 use crate::tasks::cluster::cluster_time;
+use node_base::problems::Problem;
+use node_keys::expiry;
+use node_state::succession;
 use recovery::inherited_backups;
 use state_machine::{Replica as _, cluster};
 use std::sync::Arc;
@@ -14,7 +14,7 @@ use std::sync::Arc;
 /// Runs until the node stops.
 pub(crate) async fn run(member: Arc<Member>) {
     let mut trigger = member.trigger();
-    while trigger.next(limits::CERTIFICATE_INTERVAL, limits::IDLE_INTERVAL).await {
+    while trigger.next(limits::CERTIFICATE_INTERVAL, node_base::limits::IDLE_INTERVAL).await {
         check(&member);
     }
 }

@@ -1,12 +1,12 @@
 //! Sends events to the targets of rules: webhooks, functions that implement Lambda's Invoke, commands on the node, and topics of SNS.
 
-use crate::base::config::{EventCommand, EventWebhook, LiveConfig, admits};
 use crate::tasks::delivery::invoke::{ExternalFunction, invoke};
 use crate::tasks::delivery::rotation_functions::ConfiguredFunctions;
 use crate::tasks::delivery::sending::{check_status, in_order, retryable_failure};
 use access::Denied;
 use async_trait::async_trait;
 use eventbridge::{Message, Targets};
+use node_config::{EventCommand, EventWebhook, LiveConfig, admits};
 use operation::{Call, Host, Permit};
 use outbound::Webhook;
 use sns::{ServiceMessage, Sns};

@@ -2,10 +2,10 @@
 //!
 //! <https://docs.aws.amazon.com/lambda/latest/api/API_Invoke.html>
 
-use crate::base::config::RotationFunction;
 use crate::base::limits;
 use fair_share::Pool;
 use http::{Request, Response, header};
+use node_config::RotationFunction;
 use outbound::Call;
 use serde_json::Value;
 use std::collections::BTreeMap;

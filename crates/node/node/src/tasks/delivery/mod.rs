@@ -1,6 +1,5 @@
-//! Delivery to the outside: buckets, webhooks, functions and subscribers.
+//! Delivery to the outside: webhooks, functions and subscribers.
 
-pub(crate) mod buckets;
 pub(crate) mod event_targets;
 pub(crate) mod invoke;
 pub(crate) mod rotation_functions;

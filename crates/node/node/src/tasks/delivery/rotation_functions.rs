@@ -1,8 +1,8 @@
 //! Calls the functions that rotate secrets, inside of the node or elsewhere.
 
-use crate::base::config::{LiveConfig, admits};
 use crate::tasks::delivery::invoke::{ExternalFunction, invoke};
 use async_trait::async_trait;
+use node_config::{LiveConfig, admits};
 use operation::{Functions, Logins, RotatedSecret};
 use rotators::{DatabaseRotator, WebhookRotator};
 use state_machine::{AccountId, Arn};
@@ -102,7 +102,7 @@ impl Functions for ConfiguredFunctions {
 mod tests {
     use super::*;
     use crate::Config;
-    use crate::base::config::RotationFunction;
+    use node_config::RotationFunction;
 
     #[test]
     fn a_function_elsewhere_is_for_its_own_account() {

@@ -2,12 +2,12 @@
 //! confirm or end a subscription.
 
 use crate::Config;
-use crate::base::config::{Notifications, admits};
 use crate::base::limits;
 use crate::tasks::certificates::domain_approval_page::{SUSPENDED, html, resource};
 use crate::tasks::delivery::invoke::invoke;
 use crate::tasks::delivery::rotation_functions::ConfiguredFunctions;
 use crate::tasks::delivery::sending::{check_status, in_order, permanent_failure, retryable_failure};
+use node_config::{Notifications, admits};
 
 use async_trait::async_trait;
 use gateway::{Site, SiteRequest, SiteResponse};

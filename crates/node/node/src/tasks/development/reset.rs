@@ -1,6 +1,5 @@
 //! Empties one Region of a development cluster.
 
-use crate::base::limits;
 use crate::state::member::Member;
 use operation::Fault;
 use state_machine::reset::Reset;
@@ -24,7 +23,7 @@ pub(crate) async fn reset(member: &Member) -> Result<(), Fault> {
             Err(ProposeError::Unavailable(cause)) => return Err(cause.into()),
             Err(ProposeError::Reauthorize | ProposeError::StorageQuota) => return Err(Unavailable::Unknown.into()),
         }
-        tokio::time::sleep(limits::ADMISSION_RETRY).await;
+        tokio::time::sleep(node_base::limits::ADMISSION_RETRY).await;
         attempt.is_retry = true;
     };
     tracing::info!(rows = reply.rows, region = member.identity.region, "emptied");

@@ -1,6 +1,4 @@
-//! The tasks of a node that run backups, snapshot files and restores. The crate `recovery` handles their data.
+//! The first command of a restored cluster, and the wait of new key material for the standby site. `node-backup` has the backups.
 
-pub(crate) mod backup;
 pub(crate) mod new_material;
 mod restore_command;
-pub(crate) mod snapshot_file;

@@ -1,13 +1,14 @@
 //! Narrows the time in which key material exists at one site only. Replication to the standby is asynchronous, but a lost key costs
 //! everything that it has encrypted. So the first use of new material waits for a connected standby, and the rest is reported.
 
+use crate::base::limits;
 use crate::base::messages::v1::{AwaitStandbyRequest, ConfirmMaterials, MaterialCounts};
-use crate::base::problems::Problem;
-use crate::base::{limits, pace};
-use crate::state::materials::{counts, row};
 use crate::state::member::Member;
-use crate::state::peers::records::{self, command};
-use crate::state::peers::roles;
+use node_base::pace;
+use node_base::problems::Problem;
+use node_records::materials::{counts, row};
+use node_records::records::{self, command};
+use node_records::roles;
 use state_machine::{
     Applied, Command, Outcome, Proposal, Refusal, Replica, Table, Timestamp, Unavailable, View, Write, Writes,
     feature_level,
@@ -55,7 +56,7 @@ pub(crate) async fn watch(member: Arc<Member>) {
     let mut added_one_round_ago = 0;
     let mut added_two_rounds_ago = 0;
     loop {
-        pace::sleep(limits::IDLE_INTERVAL).await;
+        pace::sleep(node_base::limits::IDLE_INTERVAL).await;
         let MaterialCounts { added, at_standby } = counts(&member.node.local());
         let lacking = at_one_site(&member.node.local());
         let is_lagging = lacking > 0 && at_standby < added_two_rounds_ago;

@@ -2,8 +2,9 @@
 //! The clients' data stays as it was saved.
 
 use crate::base::messages::v1::{IncarnationRecord, NodeRecord, RestoreCluster, RestoreClusterReply};
-use crate::state::peers::records::{self, command, node_key, refusal};
-use crate::state::{isolation, succession};
+use node_records::isolation;
+use node_records::records::{self, command, node_key, refusal};
+use node_state::succession;
 use state_machine::{Applied, Command, Key, NodeId, Overlay, Refusal, Table, Timestamp, View, Writes, cluster, forks};
 
 impl Command for RestoreCluster {
@@ -75,7 +76,7 @@ impl RestoreCluster {
 mod tests {
     use super::*;
     use crate::base::messages::v1::RemoveNode;
-    use crate::tasks::cluster::membership::admission::testing::{admitted, make};
+    use node_records::admission::testing::{admitted, make};
     use prost::Message as _;
     use state_machine::cluster::{Birth, ClusterRecord};
     use state_machine::testing::Tables;

@@ -4,13 +4,13 @@
 
 use super::access_review::{Reviewed, in_turn};
 use crate::base::limits::{HISTORY_BATCH_RECORDS, HISTORY_PAGE_RECORDS_MAX, HISTORY_PAGE_TIME, HISTORY_PAGE_VALUES};
-use crate::tasks::security::audit_upkeep::search::Records;
 use access::Rates;
 use access_history::{AGE_SECONDS_MAX, Activity, History, Record, Search, Source, Stored, Term, ValueKind};
 use audit_trail::{Hole, Place, Prefilter, Query, describe_deletion};
 use cloudtrail::Trails as _;
 use fair_share::Pool;
 use iam::Iam;
+use node_audit::search::Records;
 use operation::{Call, Details, Fault, FaultKind, Handlers, Operations as _, page};
 use proto::access_review::v1::{
     CreatedCredential, GetAccessHistoryRequest, GetAccessHistoryResponse, IssuedSession, KnownValue,

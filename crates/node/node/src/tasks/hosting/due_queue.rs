@@ -8,11 +8,12 @@ mod parking;
 mod pass;
 mod proposal;
 
-use super::account_tasks::AccountTasks;
-use crate::base::{limits, pace};
-use crate::state::isolation;
+use crate::base::limits;
 use crate::state::member::Member;
 use lanes::Lanes;
+use node_base::pace;
+use node_records::isolation;
+use node_state::account_tasks::AccountTasks;
 use operation::Jobs;
 use pass::Passes;
 use state_machine::{Timestamp, View, due, trusted_time};
@@ -28,7 +29,7 @@ pub(crate) async fn run_jobs(member: Arc<Member>) {
     let jobs = member.jobs.get().expect("the services run");
     // A task of its own: these jobs can compute for some time between two waits.
     member.tasks.spawn(run_slow_jobs(member.clone()));
-    let running = futures::future::join(lead(&member, jobs), repeat(jobs, limits::JOB_INTERVAL));
+    let running = futures::future::join(lead(&member, jobs), repeat(jobs, node_base::limits::JOB_INTERVAL));
     member.stopping().run_until_cancelled(running).await;
 }
 
@@ -38,7 +39,7 @@ async fn lead(member: &Arc<Member>, jobs: &Jobs) {
     let mut account_jobs: BTreeMap<usize, AccountTasks> = BTreeMap::new();
     let mut passes = Passes::default();
     loop {
-        pace::sleep(limits::JOB_INTERVAL).await;
+        pace::sleep(node_base::limits::JOB_INTERVAL).await;
         if !member.leads() {
             passes = Passes::default();
             continue;
@@ -58,7 +59,7 @@ async fn run_slow_jobs(member: Arc<Member>) {
     let jobs = member.jobs.get().expect("the services run");
     let rounds = async {
         loop {
-            pace::sleep(limits::JOB_INTERVAL).await;
+            pace::sleep(node_base::limits::JOB_INTERVAL).await;
             if member.leads() {
                 jobs.run_slow_leader_tasks().await;
             }

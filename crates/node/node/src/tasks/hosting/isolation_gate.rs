@@ -4,13 +4,13 @@
 //! Buckets and peer Regions have their own checks. Lookups, identity providers and custom key stores have none: a drill
 //! needs them, and they neither change nor delete anything of production.
 
-use crate::state::isolation;
 use crate::tasks::delivery::sending::retryable_failure;
 use access::Denied;
 use acm::{AcmeIssuer, Mailer, Order, RenewalInformation};
 use async_trait::async_trait;
 use crypto::Secret;
 use eventbridge::{Message, Targets};
+use node_records::isolation;
 use operation::{Call, Functions, Logins, Permit, RotatedSecret};
 use proto::acm::v1::{FailureReason, RevocationReason};
 use sns::{Endpoints, Outgoing};

@@ -3,7 +3,6 @@
 mod access_grants;
 mod access_history;
 mod access_review;
-pub(crate) mod account_tasks;
 mod caller_api;
 pub(crate) mod due_queue;
 mod import_values;

@@ -1,9 +1,9 @@
 //! The operator's catalogue of public parameters and machine images, from a file or an endpoint.
 
-use crate::base::config::Config;
 use crate::base::limits;
 use async_trait::async_trait;
 use http::{Request, StatusCode};
+use node_config::Config;
 use serde::Deserialize;
 use ssm::{Catalogue, PublicParameters};
 use std::error::Error;

@@ -1,13 +1,11 @@
 //! The list of services, and how they start. A new service is a row of [`SERVICES`] and a line of [`start`].
 
-use crate::base::config::{LiveConfig, SealConfig};
 use crate::state::member::Member;
 use crate::state::peer_clusters::standing;
 use crate::state::recent_calls::CallCounter;
 use crate::tasks::certificates::acme::{self as acme_site, AcmeSite, ChallengeNetwork};
 use crate::tasks::certificates::domain_approval_page::{self, ApprovalSite};
 use crate::tasks::certificates::revocation_port::RevocationSite;
-use crate::tasks::delivery::buckets::LiveBuckets;
 use crate::tasks::delivery::event_targets::ConfiguredTargets;
 use crate::tasks::delivery::rotation_functions::ConfiguredFunctions;
 use crate::tasks::delivery::sns_endpoints::{self, ConfiguredEndpoints, NotificationSite};
@@ -20,7 +18,6 @@ use crate::tasks::hosting::isolation_gate::IsolationGate;
 use crate::tasks::hosting::own_access;
 use crate::tasks::hosting::public_parameters::ConfiguredCatalogue;
 use crate::tasks::hosting::stack_runtime::{LateGateway, StackRuntime};
-use crate::tasks::security::audit_upkeep::search::Records;
 use crate::{Config, SystemClock};
 use access::{NamedRate, Rates};
 use acm::{Acm, AcmeBackend, Issuer, Mailer, PublicCertificates};
@@ -35,6 +32,9 @@ use gateway::Services;
 use iam::Iam;
 use keystore::Stores;
 use kms::Kms;
+use node_audit::search::Records;
+use node_buckets::LiveBuckets;
+use node_config::{LiveConfig, SealConfig};
 use operation::watch::Source;
 use operation::{Declared, Handlers, Host, Jobs, Meter, Regions, Running, Service as _, Transactions};
 use ram::Ram;
@@ -169,7 +169,7 @@ pub(crate) struct Served {
     pub(crate) sources: Vec<Arc<dyn Source>>,
     meter: Arc<dyn Meter>,
     anchors: Arc<RolesAnywhere>,
-    /// For [`crate::base::config::Listen::revocation`].
+    /// For [`node_config::Listen::revocation`].
     pub(crate) revocation: Arc<RevocationSite>,
     /// For the delivery of trails.
     pub(crate) cloudtrail: Arc<CloudTrail>,

@@ -1,13 +1,14 @@
 //! Sends heartbeats to the peer clusters, and tells from them whether each has this cluster's identities.
 
+use crate::base::limits;
 use crate::base::messages::v1::{HeartbeatResponse, IdentityRegion};
-use crate::base::problems::Problem;
-use crate::base::{limits, pace};
 use crate::state::member::Member;
 use crate::state::peer_clusters::heartbeat::Heard;
 use crate::state::peer_clusters::link::Link;
 use futures::future::join_all;
 use iam::CopyPosition;
+use node_base::pace;
+use node_base::problems::Problem;
 use operation::replicated;
 use state_machine::{AccountId, Region, Replica as _, Unavailable, View};
 use std::sync::Arc;

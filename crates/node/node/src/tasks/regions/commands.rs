@@ -108,7 +108,7 @@ async fn merge(member: &Member, region: &Region) -> Result<(), RegionError> {
         if Instant::now() >= deadline {
             return Err(error);
         }
-        sleep(limits::JOB_INTERVAL).await;
+        sleep(node_base::limits::JOB_INTERVAL).await;
     }
     set_removal(member, region, Removal::None).await
 }

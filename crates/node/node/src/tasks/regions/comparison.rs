@@ -6,13 +6,14 @@
 
 use super::error::RegionError;
 use super::resources::{self, Resource};
+use crate::base::limits;
 use crate::base::messages::v1::{RecordComparison, RegionComparison, RegionResource, RequestComparison};
-use crate::base::{limits, pace};
 use crate::state::member::Member;
 use crate::state::peer_clusters::heartbeat::Heard;
 use crate::state::peer_clusters::link::Link;
 use crate::state::peer_clusters::standing;
 use futures::future::{join, join_all};
+use node_base::pace;
 use operation::RegionCommand;
 use operation::replicated::{self, Agreement};
 use prost::Message as _;
@@ -39,7 +40,7 @@ async fn offer_key_material(member: &Member) {
         if let Some(command) = pending.flatten() {
             let _ = member.propose(command).await;
         }
-        pace::sleep(limits::IDLE_INTERVAL).await;
+        pace::sleep(node_base::limits::IDLE_INTERVAL).await;
     }
 }
 
@@ -55,7 +56,7 @@ impl Peer<'_> {
     async fn follow(mut self) {
         let mut logged = None;
         loop {
-            pace::sleep(limits::JOB_INTERVAL).await;
+            pace::sleep(node_base::limits::JOB_INTERVAL).await;
             let failure = self.step().await.err().map(|cause| cause.to_string());
             if failure.is_some() && failure != logged {
                 tracing::warn!(region = %self.region, cause = failure, "failed to compare with another Region");
@@ -178,7 +179,7 @@ impl Peer<'_> {
                 return Some(differences);
             }
             remaining = failed;
-            pace::sleep(limits::JOB_INTERVAL).await;
+            pace::sleep(node_base::limits::JOB_INTERVAL).await;
         }
     }
 

@@ -7,7 +7,7 @@ use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::{IdentityRegion, ResetPolicy, ResetPolicyReply, ResetPolicyResponse};
 use crate::state::member::Member;
-use crate::state::peers::records::refusal;
+use node_records::records::refusal;
 use operation::{PolicyReset, ResetOutcome, ResourceArn, ResourceType};
 use proto::secretsmanager::v1::{ReplicationStatusType, StatusType};
 use serde_json::json;

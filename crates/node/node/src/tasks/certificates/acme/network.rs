@@ -4,7 +4,6 @@
 //! follows no redirects, sends one request, reveals nothing of the response, and rejects loopback and link-local addresses, where
 //! clouds serve credentials (RFC 8555, section 10.4).
 
-use crate::base::config::Acme;
 use crate::base::limits::{CHALLENGE_RESPONSE_BYTES_MAX, CHALLENGE_TIMEOUT};
 use acme::{Network, OrderError, TLS_ALPN_PROTOCOL};
 use async_trait::async_trait;
@@ -13,6 +12,7 @@ use hickory_resolver::config::{NameServerConfig, ResolverConfig};
 use hickory_resolver::net::runtime::TokioRuntimeProvider;
 use hickory_resolver::proto::rr::{RData, RecordType};
 use http::{Request, StatusCode, Uri, header};
+use node_config::Acme;
 use outbound::{Connection, is_remote};
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::crypto::{CryptoProvider, aws_lc_rs};

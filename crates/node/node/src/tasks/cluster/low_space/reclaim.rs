@@ -3,9 +3,9 @@
 use super::budget;
 use super::watch::{Measurement, estimate_stored};
 use crate::base::limits::{RECLAIM_BYTES_MIN, RECLAIM_PAUSE, RECLAIM_PAUSE_FACTOR};
-use crate::state::disk::row_bytes;
-use crate::state::disk::space::Space;
 use crate::state::member::Member;
+use node_disk::row_bytes;
+use node_disk::space::Space;
 use raft::DiskSpace;
 use std::sync::Arc;
 use store::StoreError;

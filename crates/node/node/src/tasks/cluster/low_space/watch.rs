@@ -2,10 +2,11 @@
 
 use super::grace::Grace;
 use super::{budget, reclaim};
-use crate::base::problems::Problem;
-use crate::base::{limits, pace};
-use crate::state::disk::space::{Room, Space};
+use crate::base::limits;
 use crate::state::member::Member;
+use node_base::pace;
+use node_base::problems::Problem;
+use node_disk::space::{Room, Space};
 use raft::{DiskBudget, Shortage};
 use state_machine::event_log::{self, DropOldEvents};
 use state_machine::{AccountId, Replica as _, RequestId, View, stored_bytes};
@@ -58,7 +59,7 @@ async fn keep_measuring(member: &Member, space: &Space, measurements: watch::Sen
     loop {
         // Without a measurement, the last limits stay.
         let Some((files, room)) = measure(member, space) else {
-            pace::sleep(limits::AMPLE_SPACE_INTERVAL).await;
+            pace::sleep(node_disk::limits::AMPLE_SPACE_INTERVAL).await;
             continue;
         };
         measurements.send_replace(watch.update(member, files, room));

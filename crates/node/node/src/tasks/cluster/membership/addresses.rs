@@ -5,13 +5,14 @@
 //! links without a leader. The node then records its addresses in the tables, and the reconciler copies them to the membership.
 
 use crate::NodeError;
-use crate::base::config::check_address;
+use crate::base::limits;
 use crate::base::messages::v1::{Member as MemberStatus, MemberAddresses, MoveNode, NodeRecord};
-use crate::base::{limits, pace};
 use crate::state::member::Member;
-use crate::state::peers::dial::{dial, is_reachable};
-use crate::state::peers::records::{self, command, node_key, refusal};
 use futures::future::join_all;
+use node_base::pace;
+use node_config::check_address;
+use node_peers::dial::{dial, is_reachable};
+use node_records::records::{self, command, node_key, refusal};
 use raft::{ClusterId, Node, PeerName};
 use rustls::ClientConfig;
 use state_machine::{Applied, Command, NodeId, Refusal, Replica as _, Timestamp, View, Writes, feature_level};

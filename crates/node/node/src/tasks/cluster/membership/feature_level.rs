@@ -4,9 +4,9 @@ use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::{NodeRecord, ReportRequest};
 use crate::state::member::Member;
-use crate::state::peers::dial::dial;
-use crate::state::peers::records;
 use futures::future::try_join_all;
+use node_peers::dial::dial;
+use node_records::records;
 use raft::PeerName;
 use state_machine::feature_level::{self, RaiseFeatureLevel};
 use state_machine::{NodeId, Replica as _};
@@ -15,7 +15,7 @@ use std::sync::Arc;
 /// Runs on every node and acts on the leader.
 pub(crate) async fn run(member: Arc<Member>) {
     let mut trigger = member.trigger();
-    while trigger.next(limits::IDLE_INTERVAL, limits::IDLE_INTERVAL).await {
+    while trigger.next(node_base::limits::IDLE_INTERVAL, node_base::limits::IDLE_INTERVAL).await {
         let next = feature_level::of(&member.node.local()) + 1;
         if next > feature_level::newest() || !member.leads() || !is_supported_by_all(&member, next).await {
             continue;

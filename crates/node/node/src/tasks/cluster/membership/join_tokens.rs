@@ -4,10 +4,10 @@ use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::{CreateJoinTokenRequest, CreateJoinTokenResponse, MakeToken, NodeRecord};
 use crate::state::member::Member;
-use crate::state::peers::join_token::{self, JoinToken};
-use crate::state::peers::{records, roles};
-use crate::tasks::cluster::membership::admission::new_role;
 use crypto::sha256;
+use node_peers::join_token::{self, JoinToken};
+use node_records::admission::new_role;
+use node_records::{records, roles};
 use state_machine::{NodeId, Replica as _, cluster};
 use std::time::Duration;
 
@@ -28,7 +28,7 @@ impl Member {
         let nodes = nodes.max(1);
         // `replaces` is 0 unless the token is for the replacement of one node.
         let nodes_max = match (replaces, read_replica) {
-            (0, true) => limits::READ_REPLICAS_MAX,
+            (0, true) => node_records::limits::READ_REPLICAS_MAX,
             (0, false) => limits::JOIN_TOKEN_NODES_MAX,
             _ => 1,
         };

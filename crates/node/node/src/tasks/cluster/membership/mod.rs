@@ -1,7 +1,6 @@
 //! Changes of the membership: admission, promotion, removal; and the members' status.
 
 pub(crate) mod addresses;
-pub(crate) mod admission;
 pub(crate) mod feature_level;
 pub(crate) mod join_tokens;
 pub(crate) mod reconciler;

@@ -9,15 +9,15 @@
 use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::{NodeRecord, ReportRequest};
-use crate::state::keys::keyring;
 use crate::state::member::Member;
-use crate::state::peers::dial::dial;
-use crate::state::peers::records;
-use crate::tasks::security::audit_upkeep::handover::wait_for_copies;
 use futures::StreamExt as _;
 use futures::future::try_join_all;
 use futures::stream::FuturesUnordered;
 use membership::reconciler::{Members, Step, steps};
+use node_audit::handover::wait_for_copies;
+use node_keys::keyring;
+use node_peers::dial::dial;
+use node_records::records;
 use raft::PeerName;
 use state_machine::{NodeId, Replica as _, feature_level};
 use std::pin::pin;
@@ -27,11 +27,11 @@ use std::sync::Arc;
 pub(crate) async fn run(member: Arc<Member>) {
     let mut trigger = member.trigger();
     let mut logged = Vec::new();
-    let mut idle = limits::RECONCILE_INTERVAL;
-    while trigger.next(limits::RECONCILE_INTERVAL, idle).await {
+    let mut idle = node_base::limits::RECONCILE_INTERVAL;
+    while trigger.next(node_base::limits::RECONCILE_INTERVAL, idle).await {
         let steps = if member.leads() { next_steps(&member) } else { Vec::new() };
         // A peer may not be ready yet: try again soon.
-        idle = if steps.is_empty() { limits::IDLE_INTERVAL } else { limits::RECONCILE_INTERVAL };
+        idle = if steps.is_empty() { node_base::limits::IDLE_INTERVAL } else { node_base::limits::RECONCILE_INTERVAL };
 
         let checked: FuturesUnordered<_> = steps.into_iter().map(|step| check_precondition(&member, step)).collect();
         // In the order of the responses, so that a node that does not respond delays no other.

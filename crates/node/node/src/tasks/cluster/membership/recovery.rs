@@ -4,15 +4,15 @@
 use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::{ClaimRecoveryRequest, IncarnationRecord, NodeRecord, RecoverCluster, RecoveryPlan};
-use crate::state::keys::keyring;
 use crate::state::member::Member;
-use crate::state::peers::dial::{ANY_MEMBER, dial};
-use crate::state::peers::records::{self, command, node_key, refusal};
-use crate::state::recovery_claim::begun_by;
-use crate::state::succession::{self, incarnation_key};
 use crate::tasks::cluster::membership::removal::refusal_at;
-use crate::tasks::disaster_recovery::snapshot_file::{Liveness, probe_member};
 use futures::future::join_all;
+use node_backup::snapshot_file::{Liveness, probe_member};
+use node_keys::keyring;
+use node_peers::dial::{ANY_MEMBER, dial};
+use node_records::records::{self, command, node_key, refusal};
+use node_state::recovery_claim::begun_by;
+use node_state::succession::{self, incarnation_key};
 use state_machine::{
     Applied, Command, Key, NodeId, Refusal, Replica as _, Table, Timestamp, View, Writes, cluster, forks,
 };
@@ -205,7 +205,7 @@ impl Member {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::tasks::cluster::membership::admission::testing::admitted;
+    use node_records::admission::testing::admitted;
     use prost::Message as _;
     use state_machine::cluster::{Birth, ClusterRecord};
     use state_machine::testing::Tables;

@@ -3,17 +3,18 @@
 use super::voter_change::ChangeError;
 use super::voter_removal::{vote_still_counts, wait_until_removable};
 use crate::NodeError;
+use crate::base::limits;
 use crate::base::messages::v1::{NodeRecord, RemoveNode, ReportRequest};
-use crate::base::{limits, pace};
-use crate::state::disk::directory::DataDirectory;
 use crate::state::member::Member;
-use crate::state::peers::dial::dial;
-use crate::state::peers::records::{self, command, node_key, refusal};
-use crate::state::peers::roles;
-use crate::tasks::security::audit_upkeep::handover::wait_for_copies;
 use futures::StreamExt as _;
 use futures::future::ready;
 use futures::stream::FuturesUnordered;
+use node_audit::handover::wait_for_copies;
+use node_base::pace;
+use node_disk::DataDirectory;
+use node_peers::dial::dial;
+use node_records::records::{self, command, node_key, refusal};
+use node_records::roles;
 use raft::PeerName;
 use state_machine::{Applied, Command, NodeId, Refusal, Replica as _, Timestamp, View, Writes};
 use std::collections::BTreeSet;
@@ -239,15 +240,15 @@ mod tests {
     };
     use crate::lifecycle::start::local_state::LocalState;
     use crate::process::admin::AdminClient;
-    use crate::state::keys::identity::Identity;
-    use crate::state::keys::peer_tls;
-    use crate::state::keys::seal::GivenShares;
-    use crate::state::peers::dial::channel;
-    use crate::state::peers::known_peers::KnownPeers;
-    use crate::state::peers::member_keys::MemberKeys;
-    use crate::tasks::cluster::membership::admission::testing::{admitted, make};
     use crate::{Config, DataDirectory};
     use crypto::{CertificateAuthority, NodeKeyPair, Vault};
+    use node_keys::identity::Identity;
+    use node_keys::peer_tls;
+    use node_keys::seal::GivenShares;
+    use node_peers::dial::channel;
+    use node_peers::known_peers::KnownPeers;
+    use node_peers::member_keys::MemberKeys;
+    use node_records::admission::testing::{admitted, make};
     use raft::ClusterId;
     use state_machine::Clock as _;
     use state_machine::testing::Tables;
@@ -318,7 +319,7 @@ mod tests {
         loop {
             match crate::process::admin::connect(&DataDirectory::admin_socket_in(&config.data_dir)).await {
                 Ok(admin) => return Running { admin, stop, ended },
-                Err(_) => tokio::time::sleep(limits::RECONCILE_INTERVAL).await,
+                Err(_) => tokio::time::sleep(node_base::limits::RECONCILE_INTERVAL).await,
             }
         }
     }
@@ -419,7 +420,7 @@ mod tests {
             if status.ready && members.iter().filter(|member| member.voter).count() == voters {
                 return;
             }
-            tokio::time::sleep(limits::RECONCILE_INTERVAL).await;
+            tokio::time::sleep(node_base::limits::RECONCILE_INTERVAL).await;
         }
     }
 
@@ -510,7 +511,7 @@ mod tests {
         let mut reason = String::new();
         while !reason.contains("was removed") {
             reason = second_node.admin.status(StatusRequest {}).await.expect("it runs on").into_inner().reason;
-            tokio::time::sleep(limits::RECONCILE_INTERVAL).await;
+            tokio::time::sleep(node_base::limits::RECONCILE_INTERVAL).await;
         }
         for running in [second_node, third_node, first_node] {
             shut_down(running).await;

@@ -5,20 +5,21 @@ use crate::base::limits;
 use crate::base::messages::v1::{
     Member as MemberStatus, Membership, NodeRecord, OtherRegion, PeerStatus, StatusRequest, StatusResponse,
 };
-use crate::base::problems::{Found, Problem};
 use crate::state::closure;
-use crate::state::keys::keyring;
 use crate::state::member::Member;
 use crate::state::peer_clusters::heartbeat::Heard;
 use crate::state::peer_clusters::link::Link;
 use crate::state::peer_clusters::standing::Standing;
-use crate::state::peers::{dial::dial, records};
 use crate::tasks::cluster::{problem_watch, table_comparison};
-use crate::tasks::disaster_recovery::backup::presence;
 use crate::tasks::hosting::services::sealed;
 use crate::tasks::identities::other_regions::{lasting_doubt, missing_changes};
 use crypto::sha256;
 use futures::future::join_all;
+use node_backup::presence;
+use node_base::problems::{Found, Problem};
+use node_keys::keyring;
+use node_peers::dial::dial;
+use node_records::records;
 use raft::PeerName;
 use recovery::backup_catalogue;
 use state_machine::cluster::ClusterRecord;
@@ -86,7 +87,7 @@ pub(crate) fn membership(member: &Member) -> Membership {
 
 /// The paths of this node's files with lost writes.
 pub(crate) fn kept_files(member: &Member) -> Vec<String> {
-    crate::state::succession::kept_files(&member.data_dir).iter().map(|file| file.display().to_string()).collect()
+    node_state::succession::kept_files(&member.data_dir).iter().map(|file| file.display().to_string()).collect()
 }
 
 /// The other nodes' files with lost writes, each as "FILE on NODE".

@@ -3,8 +3,8 @@
 use crate::NodeError;
 use crate::base::messages::v1::HandOverRequest;
 use crate::state::member::Member;
-use crate::state::peers::dial::{Peer, dial};
-use crate::state::peers::leadership::hand_over;
+use node_peers::dial::{Peer, dial};
+use node_peers::leadership::hand_over;
 use raft::PeerName;
 use state_machine::{NodeId, Replica as _};
 

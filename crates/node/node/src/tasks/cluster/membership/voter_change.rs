@@ -121,12 +121,15 @@ impl Member {
         loop {
             // A status shows a membership as soon as it is appended. The log of the next status has that entry.
             if settled().is_some()
-                && self.node.wait_applied(self.node.status().last_log.unwrap_or(0), limits::IDLE_INTERVAL).await
+                && self
+                    .node
+                    .wait_applied(self.node.status().last_log.unwrap_or(0), node_base::limits::IDLE_INTERVAL)
+                    .await
                 && let Some(status) = settled()
             {
                 return status;
             }
-            sleep(limits::RECONCILE_INTERVAL).await;
+            sleep(node_base::limits::RECONCILE_INTERVAL).await;
         }
     }
 

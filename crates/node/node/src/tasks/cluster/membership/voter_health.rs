@@ -3,7 +3,7 @@
 use crate::base::limits;
 use crate::base::messages::v1::{DeadVoter, NodeRecord, ReplicaStanding, ReportRequest, VotersStanding};
 use crate::state::member::Member;
-use crate::state::peers::records;
+use node_records::records;
 use state_machine::Replica as _;
 use std::time::Duration;
 

@@ -7,8 +7,8 @@ use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::RemoveVoterRequest;
 use crate::state::member::Member;
-use crate::state::peers::records;
 use membership::removal::{self, Removal};
+use node_records::records;
 use state_machine::{NodeId, Replica as _};
 use tokio::sync::MutexGuard;
 use tokio::time::{Instant, sleep};
@@ -90,7 +90,7 @@ where
                 "node {node} was not removed: {cause}. Bring the other voters back or remove them first; --force removes the node anyway"
             )));
         }
-        sleep(limits::RECONCILE_INTERVAL).await;
+        sleep(node_base::limits::RECONCILE_INTERVAL).await;
     }
     Ok(())
 }

@@ -12,13 +12,13 @@ use super::kept_history;
 use crate::base::limits;
 use crate::base::messages::v1::{KnownSuccession, NodeRecord, Succession};
 use crate::state::member::Member;
-use crate::state::peers::known_peers::KnownPeers;
-use crate::state::peers::{records, roles};
-use crate::state::succession::{self, Next};
 use crate::{DataDirectory, NodeError};
 use futures::StreamExt as _;
 use futures::future::join_all;
 use futures::stream::FuturesUnordered;
+use node_peers::known_peers::KnownPeers;
+use node_records::{records, roles};
+use node_state::succession::{self, Next};
 use state_machine::Replica as _;
 use std::sync::Arc;
 use tokio::time::{sleep, timeout};
@@ -41,7 +41,7 @@ pub(crate) async fn run(member: Arc<Member>) {
                 Ok(false) => sleep(limits::REMOVAL_CHECK_INTERVAL).await,
                 Err(cause) => {
                     tracing::error!(%cause, "failed to save what the promoted site lacks; retrying");
-                    sleep(limits::UNSEAL_RETRY).await;
+                    sleep(node_base::limits::UNSEAL_RETRY).await;
                 }
             }
         }
@@ -52,12 +52,12 @@ pub(crate) async fn run(member: Arc<Member>) {
 /// Asks silent peers whether this incarnation has ended. Returns only when the node stops.
 async fn watch(member: &Arc<Member>) {
     let mut trigger = member.trigger();
-    let mut pause = limits::RECONCILE_INTERVAL;
+    let mut pause = node_base::limits::RECONCILE_INTERVAL;
     let mut has_saved = false;
     while trigger.next(pause, pause).await {
         let nodes = records::nodes(&member.node.local());
         let has_sites = roles::standby(&nodes).next().is_some();
-        pause = if has_sites { limits::RECONCILE_INTERVAL } else { limits::IDLE_INTERVAL };
+        pause = if has_sites { node_base::limits::RECONCILE_INTERVAL } else { node_base::limits::IDLE_INTERVAL };
         member.ask_for_successor(&silent_nodes(member, nodes)).await;
 
         // A restore or a recovery has ended the incarnation, or only the bucket has reported the promotion.
@@ -70,7 +70,7 @@ async fn watch(member: &Arc<Member>) {
             member.node.shutdown().await;
             let saved = kept_history::keep(member).await;
             has_saved = saved.inspect_err(|cause| tracing::error!(%cause, "failed to save lost writes")).is_ok();
-            pause = limits::UNSEAL_RETRY;
+            pause = node_base::limits::UNSEAL_RETRY;
         }
         kept_history::end_rejoin(member).await;
     }

@@ -4,10 +4,10 @@
 
 use crate::base::limits;
 use crate::state::member::Member;
-use crate::state::succession;
-use crate::tasks::security::shares_mac;
 use crate::{DataDirectory, NodeError};
 use crypto::{KeyringFile, RootSeal, Vault};
+use node_backup::shares_mac;
+use node_state::succession;
 use recovery::snapshot_file::{self, Reader};
 use state_machine::{Replica as _, feature_level};
 use std::fs::{self, File, OpenOptions};
@@ -24,7 +24,7 @@ pub(crate) async fn run(member: Arc<Member>, reserve_bytes: u64) {
     // Until a rejoin ends, its file may be a second name of a kept one.
     let mut trigger = member.trigger();
     while !may_encrypt(&member) || succession::rejoin_file(&member.data_dir).exists() {
-        if !trigger.next(limits::RECONCILE_INTERVAL, limits::IDLE_INTERVAL).await {
+        if !trigger.next(node_base::limits::RECONCILE_INTERVAL, node_base::limits::IDLE_INTERVAL).await {
             return;
         }
     }

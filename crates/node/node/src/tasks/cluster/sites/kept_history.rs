@@ -2,12 +2,11 @@
 
 use crate::base::messages::v1::Succession;
 use crate::state::member::Member;
-use crate::state::peers::records;
-use crate::state::succession::{self, rejoin_file};
-use crate::tasks::disaster_recovery::backup::supersession;
-use crate::tasks::disaster_recovery::snapshot_file;
 use crate::{DataDirectory, NodeError};
 use membership::rejoin::Rejoin;
+use node_backup::{snapshot_file, supersession};
+use node_records::records;
+use node_state::succession::{self, rejoin_file};
 use recovery::snapshot_file::Reader;
 use state_machine::{Replica as _, cluster};
 use std::fs::{self, File};

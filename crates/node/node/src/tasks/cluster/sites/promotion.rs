@@ -9,11 +9,11 @@ use super::switchover::activate;
 use crate::NodeError;
 use crate::base::messages::v1::{FoundRequest, IncarnationRecord, NodeRecord, PromotionPlan, Succession, TakeOver};
 use crate::state::member::Member;
-use crate::state::peers::records::{self, command, refusal};
-use crate::state::peers::roles;
-use crate::state::succession::{self, incarnation_key};
 use futures::future::join_all;
 use membership::promotion::{is_agreed, may_found};
+use node_records::records::{self, command, refusal};
+use node_records::roles;
+use node_state::succession::{self, incarnation_key};
 use raft::{Incarnation, LogEnd};
 use state_machine::{
     Applied, Command, NodeId, Refusal, Replica as _, Timestamp, View, Writes, cluster, feature_level, forks,

@@ -1,14 +1,14 @@
 //! Finds out whether the standby site could continue the cluster. A drill and a promotion run the same checks.
 
-use crate::base::config::SealConfig;
 use crate::base::limits;
 use crate::base::messages::v1::{DescribeStandbyRequest, NodeRecord, PromotionPlan, StandbyNode};
-use crate::state::keys::{keyring, seal};
 use crate::state::member::Member;
-use crate::state::peers::dial::is_reachable;
-use crate::state::peers::{records, roles};
 use crate::{DataDirectory, NodeError};
 use futures::future::join_all;
+use node_config::SealConfig;
+use node_keys::{keyring, seal};
+use node_peers::dial::is_reachable;
+use node_records::{records, roles};
 use raft::{DiskSpace, LogEnd, PeerName};
 use recovery::backup_catalogue;
 use rustls::ClientConfig;
@@ -67,7 +67,8 @@ impl Member {
     async fn seal_failure(&self) -> String {
         let seals = self.seals();
         let stanzas = self.seal.stanzas();
-        let Ok(mut standing) = timeout(limits::CONNECT_TIMEOUT, seal::standing(&seals, &self.data_dir, &stanzas)).await
+        let Ok(mut standing) =
+            timeout(node_peers::limits::CONNECT_TIMEOUT, seal::standing(&seals, &self.data_dir, &stanzas)).await
         else {
             return "no response in time".to_owned();
         };

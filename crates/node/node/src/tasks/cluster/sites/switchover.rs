@@ -5,8 +5,8 @@ use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::{NodeRecord, PromoteNode, SwitchOverResponse, SwitchSite};
 use crate::state::member::Member;
-use crate::state::peers::records::{self, command, node_key, refusal};
-use crate::state::peers::roles;
+use node_records::records::{self, command, node_key, refusal};
+use node_records::roles;
 use state_machine::{Applied, Command, NodeId, Refusal, Replica as _, Timestamp, View, Writes};
 use std::collections::BTreeSet;
 use tokio::time::timeout;
@@ -153,7 +153,7 @@ fn has_switched_to(status: &raft::Status, voter_ids: &BTreeSet<u64>) -> bool {
 mod tests {
     use super::*;
     use crate::base::messages::v1::{AdmitNode, MakeToken, RemoveNode};
-    use crate::tasks::cluster::membership::admission::testing::admitted;
+    use node_records::admission::testing::admitted;
     use state_machine::testing::Tables;
 
     fn apply<C: Command>(tables: &mut Tables, command: C) -> Result<(), u32> {

@@ -4,8 +4,8 @@ use super::attempt::{Attempt, NoVerdict};
 use super::verdict::{Difference, Verdict};
 use crate::base::limits;
 use crate::base::messages::v1::TableComparison;
-use crate::base::problems::Problem;
 use crate::state::member::Member;
+use node_base::problems::Problem;
 use std::sync::{Arc, MutexGuard, PoisonError};
 use std::time::Duration;
 use tokio::time::{Instant, sleep, timeout};
@@ -29,13 +29,13 @@ pub(crate) async fn run(member: Arc<Member>) {
         member.problems.set(Problem::TablesUncompared, None);
         match equal_at {
             Some(index) => tokio::select! {
-                () = sleep(limits::SCRUB_INTERVAL) => {}
+                () = sleep(node_disk::limits::SCRUB_INTERVAL) => {}
                 () = snapshot_installed_after(&member, index) => {}
             },
             None => *last_result(&member) = None,
         }
 
-        if !trigger.next(limits::RECONCILE_INTERVAL, limits::IDLE_INTERVAL).await {
+        if !trigger.next(node_base::limits::RECONCILE_INTERVAL, node_base::limits::IDLE_INTERVAL).await {
             return;
         }
     }

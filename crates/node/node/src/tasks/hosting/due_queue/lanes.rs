@@ -3,10 +3,10 @@
 use super::parking::Waiting;
 use super::proposal::{JobError, propose};
 use crate::base::limits;
-use crate::state::isolation;
 use crate::state::member::Member;
 use fair_share::{Place, Pool};
 use futures::FutureExt as _;
+use node_records::isolation;
 use operation::{Jobs, Lane};
 use state_machine::due::Due;
 use state_machine::{AccountId, Replica as _, Timestamp, View};

@@ -1,7 +1,7 @@
 //! Prepares and proposes one due command.
 
-use crate::tasks::hosting::account_tasks::while_active;
 use futures::FutureExt as _;
+use node_state::account_tasks::while_active;
 use operation::{Fault, FaultKind, Jobs};
 use state_machine::due::{self, Due};
 use state_machine::{AccountId, Outcome, Proposal, Replica, RequestId, Unavailable};

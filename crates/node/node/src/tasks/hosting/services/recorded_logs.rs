@@ -5,8 +5,8 @@
 //! level: see `state_machine::feature_level`.
 
 use super::machine;
-use crate::state::keys::identity::Identity;
 use crypto::sha256;
+use node_keys::identity::Identity;
 use state_machine::testing::Tables;
 use state_machine::{Envelope, Machine};
 use std::collections::BTreeSet;

@@ -4,9 +4,9 @@
 
 use super::SERVICES;
 use crate::base::messages::v1::AuditKeyRecord;
-use crate::tasks::security::audit_upkeep::key;
-use crate::tasks::security::{membership_key, shares_mac};
 use crypto::RecordOwner;
+use node_audit::key;
+use node_backup::{membership_key, shares_mac};
 use operation::SealedRecords;
 use prost::Message as _;
 use recovery::backup_catalogue;

@@ -4,9 +4,9 @@ use crate::NodeError;
 use crate::base::messages::v1::{
     CreateUserRequest, Credential, ListAccountsResponse, ListedCredential, ReportedAccessKey,
 };
-use crate::state::credentials::rejected;
 use crate::state::member::Member;
 use iam::{CredentialStatus, RootCredential};
+use node_state::credentials::rejected;
 use state_machine::account::{self, AccountState};
 use state_machine::{AccountId, ProposeError, Replica as _, access_version, cluster};
 use std::collections::BTreeSet;

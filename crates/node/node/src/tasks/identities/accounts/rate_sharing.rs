@@ -4,11 +4,11 @@
 //! A report is due only once calls have used a twentieth of a second of a rate. All nodes share that rate, so it causes about 20
 //! reports a second at most, however many nodes serve its calls.
 
-use crate::base::config::LiveConfig;
 use crate::base::limits;
 use crate::base::messages::v1::{RateUse, ReportRateUsesRequest};
 use crate::state::member::Member;
-use crate::state::peers::dial::{Peer, dial};
+use node_config::LiveConfig;
+use node_peers::dial::{Peer, dial};
 use raft::PeerName;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -28,7 +28,7 @@ pub(crate) fn start(member: &Arc<Member>, config: &LiveConfig) {
 
     let mut trigger = member.trigger();
     member.tasks.spawn(async move {
-        while trigger.next(limits::RECONCILE_INTERVAL, limits::IDLE_INTERVAL).await {
+        while trigger.next(node_base::limits::RECONCILE_INTERVAL, node_base::limits::IDLE_INTERVAL).await {
             refresh();
         }
     });

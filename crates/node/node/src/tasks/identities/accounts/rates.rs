@@ -4,9 +4,9 @@ use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::{ListRatesResponse, ListedRate, SetRate};
 use crate::state::member::Member;
-use crate::state::peers::records::command;
 use crate::tasks::hosting::services;
 use access::NamedRate;
+use node_records::records::command;
 use prost::Message as _;
 use state_machine::{
     AccountId, Applied, Command, Key, Refusal, Replica as _, Table, Timestamp, View, Writes, feature_level,

@@ -2,12 +2,12 @@
 
 use crate::NodeError;
 use crate::base::messages::v1::{AccountStateResponse, IdentityRegion};
-use crate::state::credentials::rejected;
 use crate::state::member::Member;
 use crate::state::peer_clusters::heartbeat::Heard;
 use crate::tasks::cluster::membership::feature_level::wait_for_raises;
 use crate::tasks::identities::other_regions;
 use iam::{IamError, MirrorAccountCommand, ResumeAccountCommand, SuspendAccountCommand};
+use node_state::credentials::rejected;
 use operation::ServiceError as _;
 use state_machine::account::{self, AccountRecord};
 use state_machine::feature_level::{self, ACCOUNT_STATES};

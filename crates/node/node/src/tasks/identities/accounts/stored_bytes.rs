@@ -1,7 +1,6 @@
 //! Counts the rows that an earlier release has stored, and compares the counters with the rows for the operator.
 
 use crate::NodeError;
-use crate::base::limits;
 use crate::base::messages::v1::{RecountedBytes, ReportStoredBytesResponse};
 use crate::state::member::Member;
 use state_machine::stored_bytes::{self, CountStoredBytes};
@@ -14,7 +13,7 @@ use tokio::time::Instant;
 pub(crate) async fn count_existing_rows(member: Arc<Member>) {
     while !stored_bytes::is_known(&member.node.local()) {
         let has_level = feature_level::is_reached(&member.node.local(), feature_level::STORED_BYTES);
-        let mut pause = limits::IDLE_INTERVAL;
+        let mut pause = node_base::limits::IDLE_INTERVAL;
         if has_level && member.leads() {
             let began = Instant::now();
             match member.propose(CountStoredBytes {}).await {

@@ -4,7 +4,7 @@
 //! log entries. A turn does not expire: if a rekey has ended one node, it must not go on to the next.
 
 use crate::base::messages::v1::{BeginRekey, BeginRekeyReply, EndRekey, NodeRecord, RekeyRecord};
-use crate::state::peers::records;
+use node_records::records;
 use state_machine::{
     Applied, Command, Key, Machine, NodeId, Refusal, Table, Timestamp, View, Writes, feature_level, get_message,
 };

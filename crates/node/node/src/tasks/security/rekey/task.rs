@@ -3,9 +3,9 @@
 use super::{rounds, turn};
 use crate::base::limits;
 use crate::base::messages::v1::DiskEncryption;
-use crate::base::problems::Problem;
-use crate::state::keys::disk_keys::WrappedDiskKeys;
 use crate::state::member::Member;
+use node_base::problems::Problem;
+use node_keys::disk_keys::WrappedDiskKeys;
 use state_machine::{Replica as _, feature_level};
 use std::sync::{Arc, PoisonError};
 use tokio::time::{Instant, sleep};
@@ -70,7 +70,7 @@ pub(crate) async fn run(member: Arc<Member>, reserve_bytes: u64) {
             sleep(retry_pause).await;
             retry_pause = (2 * retry_pause).min(limits::REKEY_RETRY_MAX);
         }
-        if !trigger.next(limits::RECONCILE_INTERVAL, limits::IDLE_INTERVAL).await {
+        if !trigger.next(node_base::limits::RECONCILE_INTERVAL, node_base::limits::IDLE_INTERVAL).await {
             return;
         }
     }

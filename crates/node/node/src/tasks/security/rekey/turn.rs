@@ -10,9 +10,9 @@
 use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::{BeginRekey, BeginRekeyReply, EndRekey};
-use crate::state::disk::{row_bytes, space};
 use crate::state::member::Member;
 use crypto::DiskKey;
+use node_disk::{row_bytes, space};
 use state_machine::{ProposeError, Replica as _};
 use std::sync::Arc;
 use store::rocks::DiskKeys;
@@ -90,7 +90,7 @@ async fn rekey(member: &Arc<Member>, is_requested: bool, reserve_bytes: u64) -> 
         return Ok(());
     }
 
-    if is_requested && crate::state::succession::rejoin_file(&member.data_dir).exists() {
+    if is_requested && node_state::succession::rejoin_file(&member.data_dir).exists() {
         return Err(RekeyError::Rejoining);
     }
     check_room(member, reserve_bytes).await?;
@@ -133,7 +133,7 @@ async fn switch_to(member: &Arc<Member>, next: &DiskKey, reserve_bytes: u64) -> 
         match with_engine(member, copy).await? {
             RekeyOutcome::Done => break,
             RekeyOutcome::Interrupted if attempt == limits::REKEY_ATTEMPTS_MAX => return Err(RekeyError::Interrupted),
-            RekeyOutcome::Interrupted => tokio::time::sleep(limits::RECONCILE_INTERVAL).await,
+            RekeyOutcome::Interrupted => tokio::time::sleep(node_base::limits::RECONCILE_INTERVAL).await,
             RekeyOutcome::NoRoom { needed_bytes, free_bytes } => {
                 return Err(RekeyError::no_room(needed_bytes, free_bytes));
             }

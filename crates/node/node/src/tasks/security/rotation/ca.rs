@@ -6,10 +6,10 @@
 use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::{NodeRecord, RotateCa, RotateClusterCaResponse};
-use crate::state::keys::expiry;
 use crate::state::member::Member;
-use crate::state::peers::records::{self, command, refusal};
 use crate::tasks::security::rotation::node_certificate;
+use node_keys::expiry;
+use node_records::records::{self, command, refusal};
 use state_machine::{Applied, Command, Key, Refusal, Replica as _, Table, Timestamp, View, Writes, cluster};
 use tokio::time::{Instant, sleep};
 
@@ -64,7 +64,7 @@ impl Member {
             if waiting.is_empty() || Instant::now() >= deadline {
                 return Ok(waiting);
             }
-            sleep(limits::RECONCILE_INTERVAL).await;
+            sleep(node_base::limits::RECONCILE_INTERVAL).await;
         }
     }
 
@@ -82,7 +82,7 @@ fn has_same_key(before: &NodeRecord, current: &[NodeRecord]) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::tasks::cluster::membership::admission::testing::{admitted, make};
+    use node_records::admission::testing::{admitted, make};
     use prost::Message as _;
     use state_machine::cluster::{Birth, ClusterRecord};
     use state_machine::testing::Tables;

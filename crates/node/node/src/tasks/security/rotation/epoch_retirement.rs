@@ -21,7 +21,7 @@ pub(crate) async fn retire_epochs(member: Arc<Member>, region: Region) {
     let steps = async {
         let mut trigger = member.trigger();
         let mut last_failure = String::new();
-        while trigger.next(limits::RECONCILE_INTERVAL, limits::IDLE_INTERVAL).await {
+        while trigger.next(node_base::limits::RECONCILE_INTERVAL, node_base::limits::IDLE_INTERVAL).await {
             let outcome = if member.leads() { retire(&member, &region).await } else { Ok(()) };
             let failure = outcome.err().map_or_else(String::new, |cause| cause.to_string());
             if !failure.is_empty() {

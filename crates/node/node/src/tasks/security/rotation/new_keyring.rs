@@ -7,13 +7,13 @@
 use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::TakeKeyringRequest;
-use crate::state::keys::keyring;
 use crate::state::member::Member;
-use crate::state::member_state::MemberState;
-use crate::state::peers::dial::dial;
-use crate::state::peers::{records, roles};
 use crypto::{Expected, KeyringStatus};
 use membership::keyring::{CommitError, Distribution};
+use node_keys::keyring;
+use node_peers::dial::dial;
+use node_records::{records, roles};
+use node_state::MemberState;
 use raft::PeerName;
 use state_machine::cluster::{self, AnnounceKeyring, AnnouncedKeyring, CommitKeyring};
 use state_machine::{Command, NodeId, Replica as _, RequestId};
@@ -40,7 +40,7 @@ impl Member {
                             `lockstep status`, and try again";
                 return Err(NodeError::Refused(text.to_owned()));
             }
-            sleep(limits::RECONCILE_INTERVAL).await;
+            sleep(node_base::limits::RECONCILE_INTERVAL).await;
         }
     }
 
@@ -75,7 +75,7 @@ impl Member {
         while self.announced_keyring().await?.is_some_and(|rival| rival.version == previous + 1)
             && Instant::now() < deadline
         {
-            sleep(limits::RECONCILE_INTERVAL).await;
+            sleep(node_base::limits::RECONCILE_INTERVAL).await;
         }
         Ok(None)
     }

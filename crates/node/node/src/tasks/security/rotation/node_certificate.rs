@@ -13,12 +13,12 @@
 use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::{NodeRecord, RenewNodeKey, SettleNodeKey};
-use crate::state::keys::identity::Identity;
-use crate::state::keys::own_identity::vouch;
-use crate::state::keys::{expiry, peer_tls};
 use crate::state::member::Member;
-use crate::state::peers::records;
 use crypto::{CertificateAuthority, CryptoError, NodeKeyPair, Vault};
+use node_keys::identity::Identity;
+use node_keys::own_identity::vouch;
+use node_keys::{expiry, peer_tls};
+use node_records::records;
 use raft::PeerName;
 use state_machine::{Replica as _, Timestamp, View, cluster};
 use std::sync::Arc;

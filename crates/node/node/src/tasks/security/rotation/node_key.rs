@@ -3,7 +3,7 @@
 //! Each command names the state that it changes. A late one, after another renewal, is rejected.
 
 use crate::base::messages::v1::{NodeRecord, RenewNodeKey, SettleNodeKey};
-use crate::state::peers::records::{self, command, node_key, refusal};
+use node_records::records::{self, command, node_key, refusal};
 use state_machine::{Applied, Command, NodeId, Refusal, Timestamp, View, Writes};
 
 impl Command for RenewNodeKey {
@@ -58,7 +58,7 @@ fn other_key(id: NodeId) -> Refusal {
 mod tests {
     use super::*;
     use crate::base::messages::v1::RemoveNode;
-    use crate::tasks::cluster::membership::admission::testing::admitted;
+    use node_records::admission::testing::admitted;
     use prost::Message as _;
     use state_machine::testing::Tables;
 

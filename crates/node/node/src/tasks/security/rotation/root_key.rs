@@ -9,15 +9,13 @@
 
 use super::shredding::node_name;
 use crate::NodeError;
-use crate::base::limits;
 use crate::base::messages::v1::{EndRootKeyReplacement, NodeRecord, NoteRootKey, TrySealsRequest};
-use crate::base::problems::Problem;
-use crate::state::keys::seal::NextRootKey;
 use crate::state::member::Member;
-use crate::state::peers::records;
-use crate::state::root_keys;
 use crate::tasks::cluster::membership::status;
 use futures::future::join_all;
+use node_base::problems::Problem;
+use node_keys::seal::NextRootKey;
+use node_records::{records, root_keys};
 use state_machine::Replica as _;
 use std::sync::Arc;
 use tokio::time::sleep;
@@ -32,13 +30,13 @@ pub(crate) async fn run(member: Arc<Member>) {
     let mut trigger = member.trigger();
     let mut renewed_for = None;
     let mut last_failure = String::new();
-    while trigger.next(limits::RECONCILE_INTERVAL, limits::IDLE_INTERVAL).await {
+    while trigger.next(node_base::limits::RECONCILE_INTERVAL, node_base::limits::IDLE_INTERVAL).await {
         let failure = step(&member, &mut renewed_for).await.err().map_or_else(String::new, |cause| cause.to_string());
         if !failure.is_empty() {
             if failure != last_failure {
                 tracing::warn!(cause = failure, "failed to replace the node's keys; retrying");
             }
-            sleep(limits::UNSEAL_RETRY).await;
+            sleep(node_base::limits::UNSEAL_RETRY).await;
         }
         last_failure = failure;
     }

@@ -4,18 +4,17 @@
 //! 1. The new seals wrap the present root key, too. All files are written with these stanzas.
 //! 2. The new seals wrap another root key. All files are written under it. The previous seals decrypt none of them.
 
-use crate::base::config::{SealConfig, Seals};
 use crate::base::limits;
 use crate::base::messages::v1::{MigrateSealsResponse, SealStanding};
-use crate::base::problems::Problem;
-use crate::state::keys::identity::Identity;
-use crate::state::keys::seal::{self, ticket};
 use crate::state::member::Member;
-use crate::state::peers::records;
-use crate::state::root_keys;
-use crate::tasks::security::shares_mac;
 use crate::{Config, DataDirectory, NodeError};
 use crypto::{KeyringStatus, RootKey, Stanza};
+use node_backup::shares_mac;
+use node_base::problems::Problem;
+use node_config::{SealConfig, Seals};
+use node_keys::identity::Identity;
+use node_keys::seal::{self, ticket};
+use node_records::{records, root_keys};
 use state_machine::Replica as _;
 use std::path::Path;
 use std::sync::{Arc, PoisonError};
@@ -37,7 +36,7 @@ impl Member {
             return Err(NodeError::Refused(text));
         }
         seal::reject_dev_seal(&config, self.identity.dev)?;
-        if let Some(file) = crate::state::succession::kept_files(&self.data_dir).pop() {
+        if let Some(file) = node_state::succession::kept_files(&self.data_dir).pop() {
             let text = format!("only the present seals open {}. First: lockstep operator lost-writes", file.display());
             return Err(NodeError::Refused(text));
         }
@@ -195,7 +194,7 @@ pub(crate) async fn keep_ticket(member: Arc<Member>) {
             }
             last_failure = failure;
         }
-        if !trigger.next(limits::RECONCILE_INTERVAL, limits::IDLE_INTERVAL).await {
+        if !trigger.next(node_base::limits::RECONCILE_INTERVAL, node_base::limits::IDLE_INTERVAL).await {
             return;
         }
     }

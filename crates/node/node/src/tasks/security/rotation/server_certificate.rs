@@ -2,12 +2,12 @@
 //!
 //! Every member has the CA's key, so each node signs for itself. Key and certificate are in memory only, and new after each start.
 
-use crate::base::config::LiveConfig;
 use crate::base::limits;
-use crate::state::keys::client_tls::ClientCertificate;
+use crate::state::client_tls::ClientCertificate;
 use crate::state::member::Member;
 use crate::tasks::security::rotation::node_certificate::is_old;
 use crypto::{CertificateAuthority, CryptoError, NodeKeyPair};
+use node_config::LiveConfig;
 use state_machine::Replica as _;
 use state_machine::cluster::{self, ClusterRecord};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -46,7 +46,8 @@ impl ServerCertificate {
             reported = failure;
 
             let has_one = self.issued().is_some();
-            let pause = if has_one { limits::CLIENT_CERTIFICATE_INTERVAL } else { limits::RECONCILE_INTERVAL };
+            let pause =
+                if has_one { limits::CLIENT_CERTIFICATE_INTERVAL } else { node_base::limits::RECONCILE_INTERVAL };
             tokio::select! {
                 () = tokio::time::sleep(pause) => {}
                 () = stop.cancelled() => return,

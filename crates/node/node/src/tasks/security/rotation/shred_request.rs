@@ -6,9 +6,9 @@ use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::{ReplaceRootKeys, ShredResponse};
 use crate::state::member::Member;
-use crate::state::root_keys;
 use crate::tasks::cluster::membership::status;
 use crate::tasks::security::{deleted_values, key_inventory};
+use node_records::root_keys;
 use state_machine::shredding::{self, BeginShred, ShredRun};
 use state_machine::{Command as _, ProposeError, Replica as _, cluster};
 use std::time::Duration;
@@ -58,7 +58,7 @@ impl Member {
             if overdue == 0 || self.hold().is_some() || Instant::now() >= deadline {
                 return Ok(overdue as u64);
             }
-            sleep(limits::RECONCILE_INTERVAL).await;
+            sleep(node_base::limits::RECONCILE_INTERVAL).await;
         }
     }
 
@@ -78,7 +78,7 @@ impl Member {
                 self.check_rekeying(run, started_at.elapsed()).await?;
                 checked_at = Instant::now();
             }
-            sleep(limits::RECONCILE_INTERVAL).await;
+            sleep(node_base::limits::RECONCILE_INTERVAL).await;
         }
     }
 

@@ -8,10 +8,10 @@ use crate::base::limits;
 use crate::base::messages::v1::{NodeRecord, ShredValues};
 use crate::state::closure;
 use crate::state::member::Member;
-use crate::state::peers::records;
 use crate::tasks::cluster::membership::status;
 use crate::tasks::security::deleted_values;
 use membership::keyring::{ShredStep, may_hold, shred_step};
+use node_records::records;
 use recovery::backup_catalogue;
 use recovery::inherited_backups;
 use state_machine::shredding::{self, BeginShred, EndShred, ShredRun};
@@ -26,7 +26,7 @@ pub(crate) async fn shred_deleted_keys(member: Arc<Member>) {
         let mut trigger = member.trigger();
         let mut last_failure = String::new();
         let mut logged_failure = String::new();
-        while trigger.next(limits::RECONCILE_INTERVAL, limits::IDLE_INTERVAL).await {
+        while trigger.next(node_base::limits::RECONCILE_INTERVAL, node_base::limits::IDLE_INTERVAL).await {
             let outcome = if member.leads() { step(&member).await } else { Ok(()) };
             let failure = outcome.err().map_or_else(String::new, |cause| cause.to_string());
             // Nodes replace their keyring a moment after the leader. So a failure counts only if it occurs twice in a row.

@@ -2,11 +2,12 @@
 
 use super::erasure::Pass;
 use crate::NodeError;
+use crate::base::limits;
 use crate::base::messages::v1::{AccountDependent, ClosureStep};
-use crate::base::{limits, pace};
 use crate::state::closure::{Closure, Stage};
 use crate::state::member::Member;
 use audit_record::{Event, Record, Recorder};
+use node_base::pace;
 use operation::Call;
 use state_machine::{AccountId, ProposeError, Replica as _, Unavailable, account, cluster};
 use std::collections::BTreeMap;
@@ -37,7 +38,7 @@ struct Blocked {
 impl Closer {
     async fn run(mut self) {
         loop {
-            pace::sleep(limits::IDLE_INTERVAL).await;
+            pace::sleep(node_base::limits::IDLE_INTERVAL).await;
             if !self.member.leads() {
                 continue;
             }

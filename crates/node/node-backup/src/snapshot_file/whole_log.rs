@@ -1,0 +1,74 @@
+//! Saves everything that a node has of an incarnation that has ended. No leader can say any longer which entries are committed, so the
+//! rest of the log is applied in memory. The node's database stays as it is.
+
+use super::save;
+use node_base::NodeError;
+use node_disk::DataDirectory;
+use node_keys::keyring;
+use node_state::MemberState;
+use raft::{EngineView, SavedState};
+use state_machine::{Overlay, View as _};
+use std::io::Write;
+use std::path::PathBuf;
+use std::sync::Arc;
+use store::{Row, StoreError, TableView};
+
+/// Replaces a file. Durable on return.
+///
+/// # Errors
+/// When the node has no keyring, or the disk fails.
+pub async fn save_to(member: Arc<MemberState>, path: PathBuf) -> Result<(), NodeError> {
+    let saving = move || DataDirectory::replace_by(&path, |file| write(&member, file).map(drop));
+    tokio::task::spawn_blocking(saving).await.map_err(failed)?
+}
+
+/// Writes the tables with the rest of the log applied. Returns the numbers of rows and bytes.
+pub(super) fn write(member: &MemberState, sink: impl Write) -> Result<(u64, u64), NodeError> {
+    let tables = member.stored_tables();
+    let meta = tables.meta()?;
+    let applied = meta.as_deref().and_then(SavedState::read).map_or(0, |standing| standing.applied());
+    let tables = EngineView::new(tables, &member.fatal);
+
+    let log_end = raft::log_end(&member.engine, &member.fatal)?;
+    let machine = (member.machine)();
+    let mut rows = Overlay::new(&tables);
+    for command in raft::commands_after(&member.engine, &member.fatal, applied).map_err(failed)? {
+        let entry = machine.apply(&command, &rows).map_err(failed)?;
+        rows.push(entry.writes);
+    }
+
+    // A node that has missed the last keyring saves the one that it has, which decrypts all older records.
+    if let Some(committed) = keyring::committed(&rows) {
+        member.keyring.open_file(&committed)?;
+    }
+    member.keyring.open_own()?;
+
+    let view = WholeLog { rows, meta };
+    let (mut head, keyring) = save::head(member, &view, member.keyring.held().map(|held| held.version))?;
+    // If the log has changed meanwhile, nobody knows where the rows end.
+    head.log_end = (raft::log_end(&member.engine, &member.fatal)? == log_end).then(|| log_end.into());
+    save::write(&view, &head, &keyring, sink)
+}
+
+fn failed(cause: impl std::fmt::Display) -> NodeError {
+    NodeError::Refused(format!("failed to save the node's log: {cause}"))
+}
+
+struct WholeLog<'a> {
+    rows: Overlay<'a>,
+    meta: Option<Vec<u8>>,
+}
+
+impl TableView for WholeLog<'_> {
+    fn get(&self, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
+        Ok(self.rows.get(key))
+    }
+
+    fn scan(&self, prefix: &[u8], from: &[u8], limit: usize) -> Result<Vec<Row>, StoreError> {
+        Ok(self.rows.scan(prefix, from, limit))
+    }
+
+    fn meta(&self) -> Result<Option<Vec<u8>>, StoreError> {
+        Ok(self.meta.clone())
+    }
+}

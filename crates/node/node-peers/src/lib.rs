@@ -1,0 +1,12 @@
+//! The other nodes of the cluster: their addresses and public keys, join tokens, and connections to them.
+//!
+//! It holds no private key. Callers pass the TLS configuration that `node-keys` builds.
+
+pub mod dial;
+mod issuer;
+pub mod join_token;
+pub mod known_peers;
+pub mod leadership;
+pub mod limits;
+pub mod member_keys;
+pub mod relay;
