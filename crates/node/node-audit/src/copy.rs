@@ -6,6 +6,7 @@
 use crate::keepers::{is_asked_to_keep_all, keepers};
 use crate::source::Source;
 use crate::{limits, lost};
+use futures::future::BoxFuture;
 use node_base::NodeError;
 use node_state::MemberState;
 use state_machine::{NodeId, Region, Replica as _};
@@ -36,34 +37,36 @@ struct Progress {
 }
 
 /// Copies from every other member while this node is a keeper. Runs until the node stops.
-pub async fn run(member: Arc<MemberState>, region: Region) {
-    let mut trigger = member.trigger();
-    let mut reported = false;
-    let mut copiers = Copiers::new();
-    loop {
-        match member.stop.run_until_cancelled(reconcile(&member, &region, &mut copiers)).await {
-            // Not worth a warning: a removed node's trail is not ended while a peer that may have more of it is down.
-            None | Some(Ok(()) | Err(NodeError::Peer { .. })) => reported = false,
-            Some(Err(cause)) => {
-                if !reported {
-                    tracing::warn!(%cause, "failed to update the copies of audit trails; retrying");
+pub fn run(member: Arc<MemberState>, region: Region) -> BoxFuture<'static, ()> {
+    Box::pin(async move {
+        let mut trigger = member.trigger();
+        let mut reported = false;
+        let mut copiers = Copiers::new();
+        loop {
+            match member.stop.run_until_cancelled(reconcile(&member, &region, &mut copiers)).await {
+                // Not worth a warning: a removed node's trail is not ended while a peer that may have more of it is down.
+                None | Some(Ok(()) | Err(NodeError::Peer { .. })) => reported = false,
+                Some(Err(cause)) => {
+                    if !reported {
+                        tracing::warn!(%cause, "failed to update the copies of audit trails; retrying");
+                    }
+                    reported = true;
                 }
-                reported = true;
+            }
+
+            // The progress of copiers does not wake the trigger.
+            let is_catching_up = member.audit.archive.is_partial() && !copiers.is_empty();
+            let is_lingering = copiers.values().any(|copier| copier.left_at.is_some());
+            let idle = if is_catching_up || is_lingering {
+                node_base::limits::RECONCILE_INTERVAL
+            } else {
+                node_base::limits::IDLE_INTERVAL
+            };
+            if !trigger.next(node_base::limits::RECONCILE_INTERVAL, idle).await {
+                return;
             }
         }
-
-        // The progress of copiers does not wake the trigger.
-        let is_catching_up = member.audit.archive.is_partial() && !copiers.is_empty();
-        let is_lingering = copiers.values().any(|copier| copier.left_at.is_some());
-        let idle = if is_catching_up || is_lingering {
-            node_base::limits::RECONCILE_INTERVAL
-        } else {
-            node_base::limits::IDLE_INTERVAL
-        };
-        if !trigger.next(node_base::limits::RECONCILE_INTERVAL, idle).await {
-            return;
-        }
-    }
+    })
 }
 
 /// Makes the copiers and the partial mark follow the membership.

@@ -5,7 +5,7 @@ use crate::limits;
 use crate::search::Records;
 use crate::source::{Copied, Listing, Source};
 use audit_trail::Archive;
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use node_base::{NodeError, SystemClock};
 use node_config::Config;
 use node_disk::DataDirectory;
@@ -24,18 +24,20 @@ use std::path::Path;
 ///
 /// # Errors
 /// When none with all trails responds, or the copies cannot be written.
-pub async fn all_trails(member: &MemberState) -> Result<(), NodeError> {
-    let audit = &member.audit;
-    let expected = expected_blocks(&*member.node.local(), &audit.archive);
-    let records = Records::of(member);
-    let keepers = records.other_keepers();
-    let fetched = fetch_from(join_all(keepers.iter().map(|keeper| Source::of(member, keeper))).await).await;
+pub fn all_trails(member: &MemberState) -> BoxFuture<'_, Result<(), NodeError>> {
+    Box::pin(async move {
+        let audit = &member.audit;
+        let expected = expected_blocks(&*member.node.local(), &audit.archive);
+        let records = Records::of(member);
+        let keepers = records.other_keepers();
+        let fetched = fetch_from(join_all(keepers.iter().map(|keeper| Source::of(member, keeper))).await).await;
 
-    // A new keeper may have caught up meanwhile.
-    if records.check_not_partial().is_err() {
-        fetched?;
-    }
-    audit.run(move |archive| archive.expect_blocks(&expected)).await.map_err(audit.failed())
+        // A new keeper may have caught up meanwhile.
+        if records.check_not_partial().is_err() {
+            fetched?;
+        }
+        audit.run(move |archive| archive.expect_blocks(&expected)).await.map_err(audit.failed())
+    })
 }
 
 /// Updates the copies of a stopped node from the keepers. They accept only a member's key, so this opens the node's seal.
@@ -43,29 +45,31 @@ pub async fn all_trails(member: &MemberState) -> Result<(), NodeError> {
 ///
 /// # Errors
 /// When the node runs or is another user's, its seal does not open, or no keeper with all trails responds.
-pub async fn fetch_audit_trails(data_dir: &Path, default_config: &Path) -> Result<(), NodeError> {
-    let identity = Identity::read(&DataDirectory::identity_in(data_dir))?;
-    let identity = identity.ok_or_else(|| NodeError::Refused("no node writes to this directory".to_owned()))?;
-    // This rejects other users, who must not load a module that the node's files name.
-    let directory = DataDirectory::open(data_dir)?;
-    let config = config_of(&directory, default_config)?;
-    let seal = seal::open(&config, &directory, identity.dev, &GivenShares::default()).await?;
+pub fn fetch_audit_trails<'a>(data_dir: &'a Path, default_config: &'a Path) -> BoxFuture<'a, Result<(), NodeError>> {
+    Box::pin(async move {
+        let identity = Identity::read(&DataDirectory::identity_in(data_dir))?;
+        let identity = identity.ok_or_else(|| NodeError::Refused("no node writes to this directory".to_owned()))?;
+        // This rejects other users, who must not load a module that the node's files name.
+        let directory = DataDirectory::open(data_dir)?;
+        let config = config_of(&directory, default_config)?;
+        let seal = seal::open(&config, &directory, identity.dev, &GivenShares::default()).await?;
 
-    let known = KnownPeers::read(&directory.known_peers());
-    let member_keys = MemberKeys::without_tables(identity.cluster, &identity.ca_certificate, known.clone());
-    let tls = peer_tls::member(&identity, &identity.key_pair(&*seal)?, &member_keys)?.client;
+        let known = KnownPeers::read(&directory.known_peers());
+        let member_keys = MemberKeys::without_tables(identity.cluster, &identity.ca_certificate, known.clone());
+        let tls = peer_tls::member(&identity, &identity.key_pair(&*seal)?, &member_keys)?.client;
 
-    let audit = Audit::open(data_dir, &identity.cluster.to_string(), identity.node.0, Fatal::abort())?;
-    audit.run(Archive::close_unsigned).await.map_err(audit.failed())?;
-    let sources = known.peers.iter().map(|peer| {
-        let name = PeerName { node: NodeId(peer.node_id), cluster: identity.cluster };
-        Source::connect(&audit, &peer.address, name, tls.clone())
-    });
-    let keeper = fetch_from(join_all(sources).await).await?;
+        let audit = Audit::open(data_dir, &identity.cluster.to_string(), identity.node.0, Fatal::abort())?;
+        audit.run(Archive::close_unsigned).await.map_err(audit.failed())?;
+        let sources = known.peers.iter().map(|peer| {
+            let name = PeerName { node: NodeId(peer.node_id), cluster: identity.cluster };
+            Source::connect(&audit, &peer.address, name, tls.clone())
+        });
+        let keeper = fetch_from(join_all(sources).await).await?;
 
-    // The key may have been replaced since the node stopped.
-    let Some(keys) = keeper.public_keys else { return Ok(()) };
-    publish(audit.archive.directory(), &keys, SystemClock.now()).map_err(audit.failed())
+        // The key may have been replaced since the node stopped.
+        let Some(keys) = keeper.public_keys else { return Ok(()) };
+        publish(audit.archive.directory(), &keys, SystemClock.now()).map_err(audit.failed())
+    })
 }
 
 /// The configuration of the node in `directory`. A copy of a data directory has none.

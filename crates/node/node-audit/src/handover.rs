@@ -3,7 +3,7 @@
 use crate::limits;
 use crate::serve::synced_inventory;
 use crate::source::{Listing, Source};
-use futures::future::select_all;
+use futures::future::{BoxFuture, select_all};
 use node_base::NodeError;
 use node_state::MemberState;
 use state_machine::NodeId;
@@ -13,23 +13,25 @@ use state_machine::NodeId;
 ///
 /// # Errors
 /// [`NodeError::Refused`] after [`limits::AUDIT_HANDOVER_TIMEOUT`]. The copying goes on, so a retry can succeed.
-pub async fn wait_for_copies(member: &MemberState, leaving: NodeId) -> Result<(), NodeError> {
-    let mut remaining = member.node.status().voters;
-    remaining.retain(|voter| voter.id() != leaving);
-    let leaving = member.node.members().into_iter().find(|node| node.id() == leaving);
-    // Apply rejects the removal of the last voter.
-    let Some(leaving) = leaving.filter(|_| !remaining.is_empty()) else { return Ok(()) };
+pub fn wait_for_copies(member: &MemberState, leaving: NodeId) -> BoxFuture<'_, Result<(), NodeError>> {
+    Box::pin(async move {
+        let mut remaining = member.node.status().voters;
+        remaining.retain(|voter| voter.id() != leaving);
+        let leaving = member.node.members().into_iter().find(|node| node.id() == leaving);
+        // Apply rejects the removal of the last voter.
+        let Some(leaving) = leaving.filter(|_| !remaining.is_empty()) else { return Ok(()) };
 
-    let copied = async {
-        let records = list(member, &leaving).await.ok();
-        select_all(remaining.iter().map(|voter| Box::pin(wait_at(member, voter, records.as_ref())))).await;
-    };
-    tokio::time::timeout(limits::AUDIT_HANDOVER_TIMEOUT, copied).await.map_err(|_| {
-        NodeError::Refused(format!(
-            "no other voter has copied the audit records of node {} yet. Keep it running and try again; --force removes \
-             the node anyway",
-            leaving.node_id
-        ))
+        let copied = async {
+            let records = list(member, &leaving).await.ok();
+            select_all(remaining.iter().map(|voter| Box::pin(wait_at(member, voter, records.as_ref())))).await;
+        };
+        tokio::time::timeout(limits::AUDIT_HANDOVER_TIMEOUT, copied).await.map_err(|_| {
+            NodeError::Refused(format!(
+                "no other voter has copied the audit records of node {} yet. Keep it running and try again; --force removes \
+                 the node anyway",
+                leaving.node_id
+            ))
+        })
     })
 }
 

@@ -5,6 +5,7 @@ use crate::limits;
 use crate::v1::{AuditBlockRecord, NameAuditBlock, RotateAuditKey, SetAuditKey};
 use audit_trail::{Archive, Link, Links, PublicKey};
 use crypto::{KeyIdentity, KeyPairSpec, Message, Sha, SignatureScheme, Vault};
+use futures::future::BoxFuture;
 use node_base::NodeError;
 use node_records::records::{self, command, refusal};
 use node_records::v1::{AuditKeyRecord, ReplacedAuditKey};
@@ -151,11 +152,13 @@ pub(crate) async fn audit_key(member: &MemberState, region: &Region) -> Result<A
 }
 
 /// Replaces the key. Returns the fingerprint of the new one.
-pub async fn rotate_audit_key(member: &MemberState, region: &Region) -> Result<String, NodeError> {
-    let key = generate_audit_key(member, region)?;
-    let fingerprint = PublicKey::new(key.public_key.clone()).fingerprint();
-    member.propose(RotateAuditKey { key: Some(key) }).await?;
-    Ok(fingerprint)
+pub fn rotate_audit_key<'a>(member: &'a MemberState, region: &'a Region) -> BoxFuture<'a, Result<String, NodeError>> {
+    Box::pin(async move {
+        let key = generate_audit_key(member, region)?;
+        let fingerprint = PublicKey::new(key.public_key.clone()).fingerprint();
+        member.propose(RotateAuditKey { key: Some(key) }).await?;
+        Ok(fingerprint)
+    })
 }
 
 fn generate_audit_key(member: &MemberState, region: &Region) -> Result<AuditKeyRecord, NodeError> {

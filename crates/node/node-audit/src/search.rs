@@ -10,6 +10,7 @@ use audit_trail::{Hole, Page, Place, Query, Search, Signed, TrailName, has_heard
 use cloudtrail::Trails;
 use fair_share::Pool;
 use futures::StreamExt as _;
+use futures::future::BoxFuture;
 use futures::stream::FuturesUnordered;
 use node_base::NodeError;
 use node_peers::dial::dial;
@@ -98,14 +99,16 @@ impl Records {
     ///
     /// # Errors
     /// When this node lacks records, or cannot read them.
-    pub async fn respond(&self, request: SearchAuditTrailsRequest) -> io::Result<SearchAuditTrailsResponse> {
-        let search: Search = serde_json::from_slice(&request.search)?;
-        let trail = request.trail.parse::<TrailName>().map_err(io::Error::other)?;
+    pub fn respond(&self, request: SearchAuditTrailsRequest) -> BoxFuture<'_, io::Result<SearchAuditTrailsResponse>> {
+        Box::pin(async move {
+            let search: Search = serde_json::from_slice(&request.search)?;
+            let trail = request.trail.parse::<TrailName>().map_err(io::Error::other)?;
 
-        self.check_not_partial()?;
-        self.wait_for_copy(trail, (request.block, request.offset)).await?;
-        let page = self.search_locally(&search).await?;
-        Ok(SearchAuditTrailsResponse { page: serde_json::to_vec(&page)?, checked_for_holes: true })
+            self.check_not_partial()?;
+            self.wait_for_copy(trail, (request.block, request.offset)).await?;
+            let page = self.search_locally(&search).await?;
+            Ok(SearchAuditTrailsResponse { page: serde_json::to_vec(&page)?, checked_for_holes: true })
+        })
     }
 
     async fn search_locally(&self, search: &Search) -> io::Result<Page> {

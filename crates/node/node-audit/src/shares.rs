@@ -5,6 +5,7 @@ use crate::key::sign;
 use crate::sign::time;
 use crate::{key, limits};
 use audit_trail::{Census, Deletions};
+use futures::future::BoxFuture;
 use node_base::{NodeError, pace};
 use node_config::LiveConfig;
 use node_state::MemberState;
@@ -15,21 +16,23 @@ use std::sync::{Arc, Mutex, PoisonError};
 use tokio::time::Instant;
 
 /// Runs until the node stops. It is a task of its own, because the first pass reads all blocks.
-pub async fn run(member: Arc<MemberState>, config: LiveConfig) {
-    let stop = member.stop.clone();
-    let mut sharing = Sharing { member, config, census: Arc::default(), succeeded_at: Instant::now() };
-    let mut reported = false;
-    loop {
-        let failure = sharing.pass().await.err();
-        if let Some(cause) = failure.as_ref().filter(|_| !reported) {
-            tracing::warn!(%cause, "failed to make room in the audit trails; retrying");
-        }
-        reported = failure.is_some();
+pub fn run(member: Arc<MemberState>, config: LiveConfig) -> BoxFuture<'static, ()> {
+    Box::pin(async move {
+        let stop = member.stop.clone();
+        let mut sharing = Sharing { member, config, census: Arc::default(), succeeded_at: Instant::now() };
+        let mut reported = false;
+        loop {
+            let failure = sharing.pass().await.err();
+            if let Some(cause) = failure.as_ref().filter(|_| !reported) {
+                tracing::warn!(%cause, "failed to make room in the audit trails; retrying");
+            }
+            reported = failure.is_some();
 
-        if stop.run_until_cancelled(pace::sleep(limits::AUDIT_SHARE_INTERVAL)).await.is_none() {
-            return;
+            if stop.run_until_cancelled(pace::sleep(limits::AUDIT_SHARE_INTERVAL)).await.is_none() {
+                return;
+            }
         }
-    }
+    })
 }
 
 /// True once every node can copy excerpts. Until then, the oldest files are deleted whole.

@@ -4,6 +4,7 @@ use crate::capacity::capacity;
 use crate::key::{key_row, named_blocks, publish, sign};
 use crate::{key, limits, shares};
 use audit_trail::{Archive, BLOCK_BYTES, Links, Removed, RetentionLimits};
+use futures::future::BoxFuture;
 use node_base::{NodeError, pace};
 use node_config::{Limits, LiveConfig};
 use node_records::v1::{AuditKeyRecord, AuditStatus};
@@ -15,36 +16,38 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 /// Looks after this node's trail until the node stops. Ends it then, so that the next start knows that nothing is missing.
-pub async fn run(member: Arc<MemberState>, config: LiveConfig) {
-    let region = config.get().region();
-    let mut upkeep = Upkeep {
-        member,
-        region,
-        config,
-        published: Vec::new(),
-        checkpoint_tried_at: None,
-        checkpointed_block: 0,
-        retention_checked_at: None,
-        measured_at: None,
-        logged_failure: String::new(),
-    };
-    let audit = upkeep.member.audit.clone();
-    let stop = upkeep.member.stop.clone();
-    let pause =
-        || audit.wait(pace::aligned(limits::AUDIT_SYNC_INTERVAL), pace::aligned(node_base::limits::JOB_INTERVAL));
+pub fn run(member: Arc<MemberState>, config: LiveConfig) -> BoxFuture<'static, ()> {
+    Box::pin(async move {
+        let region = config.get().region();
+        let mut upkeep = Upkeep {
+            member,
+            region,
+            config,
+            published: Vec::new(),
+            checkpoint_tried_at: None,
+            checkpointed_block: 0,
+            retention_checked_at: None,
+            measured_at: None,
+            logged_failure: String::new(),
+        };
+        let audit = upkeep.member.audit.clone();
+        let stop = upkeep.member.stop.clone();
+        let pause =
+            || audit.wait(pace::aligned(limits::AUDIT_SYNC_INTERVAL), pace::aligned(node_base::limits::JOB_INTERVAL));
 
-    while stop.run_until_cancelled(pause()).await.is_some() {
-        let failure = upkeep.pass().await.err().map_or_else(String::new, |cause| cause.to_string());
-        if !failure.is_empty() && failure != upkeep.logged_failure {
-            tracing::warn!(cause = failure, "failed to sign the audit trail; retrying");
+        while stop.run_until_cancelled(pause()).await.is_some() {
+            let failure = upkeep.pass().await.err().map_or_else(String::new, |cause| cause.to_string());
+            if !failure.is_empty() && failure != upkeep.logged_failure {
+                tracing::warn!(cause = failure, "failed to sign the audit trail; retrying");
+            }
+            upkeep.logged_failure = failure;
         }
-        upkeep.logged_failure = failure;
-    }
 
-    if let Err(cause) = upkeep.seal(true).await {
-        tracing::warn!(%cause, "failed to sign the audit trail; retrying after the next start");
-    }
-    audit.ended.cancel();
+        if let Err(cause) = upkeep.seal(true).await {
+            tracing::warn!(%cause, "failed to sign the audit trail; retrying after the next start");
+        }
+        audit.ended.cancel();
+    })
 }
 
 struct Upkeep {

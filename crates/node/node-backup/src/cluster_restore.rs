@@ -2,6 +2,7 @@
 
 use crate::storage;
 use crypto::{BackupKey, Seal, open_backup_keys, wrapped_backup_keys};
+use futures::future::BoxFuture;
 use node_base::NodeError;
 use node_config::Config;
 use node_keys::seal::{self, FileOpener};
@@ -174,27 +175,33 @@ impl Keys {
 ///
 /// # Errors
 /// When there is none, or the seals decrypt no node's keys.
-pub async fn find(config: &Config, opener: &FileOpener<'_>, at: Option<u64>) -> Result<RestorableBackup, NodeError> {
-    let Some(mut keys) = Keys::read(config, opener).await? else {
-        return Err(NodeError::Refused("the bucket has no backups of this Region".to_owned()));
-    };
-    if at.is_none() {
-        keys.require_last_backup().await?;
-    }
+pub fn find<'a>(
+    config: &'a Config,
+    opener: &'a FileOpener<'a>,
+    at: Option<u64>,
+) -> BoxFuture<'a, Result<RestorableBackup, NodeError>> {
+    Box::pin(async move {
+        let Some(mut keys) = Keys::read(config, opener).await? else {
+            return Err(NodeError::Refused("the bucket has no backups of this Region".to_owned()));
+        };
+        if at.is_none() {
+            keys.require_last_backup().await?;
+        }
 
-    let by_time = std::mem::take(&mut keys.decrypted);
-    let hint = by_time.first_key_value().map(|(saved_at, _)| format!(": the first is of {}", time(*saved_at)));
-    let chosen = by_time.into_iter().rfind(|(saved_at, _)| at.is_none_or(|at| *saved_at <= at));
-    let Some((saved_at, key)) = chosen else {
-        return Err(NodeError::Refused(format!("there is no backup of that time{}", hint.unwrap_or_default())));
-    };
+        let by_time = std::mem::take(&mut keys.decrypted);
+        let hint = by_time.first_key_value().map(|(saved_at, _)| format!(": the first is of {}", time(*saved_at)));
+        let chosen = by_time.into_iter().rfind(|(saved_at, _)| at.is_none_or(|at| *saved_at <= at));
+        let Some((saved_at, key)) = chosen else {
+            return Err(NodeError::Refused(format!("there is no backup of that time{}", hint.unwrap_or_default())));
+        };
 
-    let decrypted = OpenBackup::open(keys.directory_with(saved_at).await?, saved_at, key).await;
-    let backup = decrypted.map_err(|cause| unusable(saved_at, &cause.to_string()))?;
-    if keys.unauthenticated.contains(&saved_at) {
-        opener.warn_unauthenticated(&format!("the backup of {}", time(saved_at)));
-    }
-    Ok(RestorableBackup { backup, saved_at })
+        let decrypted = OpenBackup::open(keys.directory_with(saved_at).await?, saved_at, key).await;
+        let backup = decrypted.map_err(|cause| unusable(saved_at, &cause.to_string()))?;
+        if keys.unauthenticated.contains(&saved_at) {
+            opener.warn_unauthenticated(&format!("the backup of {}", time(saved_at)));
+        }
+        Ok(RestorableBackup { backup, saved_at })
+    })
 }
 
 impl RestorableBackup {

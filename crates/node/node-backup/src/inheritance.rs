@@ -6,6 +6,7 @@
 use crate::past_replica::load_backup;
 use crate::{limits, membership_key, storage};
 use crypto::{BackupKey, open_backup_keys, wrapped_backup_keys};
+use futures::future::BoxFuture;
 use node_base::NodeError;
 use node_config::Config;
 use node_keys::seal::{FileOpener, OpenError};
@@ -41,39 +42,46 @@ pub(crate) async fn write_catalogue(
 }
 
 /// Records the backups of other incarnations in the bucket, with the keys that this node or `opener` decrypts.
-pub async fn inherit_backups(member: &MemberState, config: &Config, opener: &FileOpener<'_>) -> Result<(), NodeError> {
-    let Some(bucket) = storage::backup_objects(config, String::new()) else { return Ok(()) };
-    let index = bucket.index().await?.filter(|index| index.cluster_id == member.cluster().to_string());
-    let Some(index) = index.filter(|_| member.require_level(feature_level::FORKS).is_ok()) else { return Ok(()) };
+pub fn inherit_backups<'a>(
+    member: &'a MemberState,
+    config: &'a Config,
+    opener: &'a FileOpener<'a>,
+) -> BoxFuture<'a, Result<(), NodeError>> {
+    Box::pin(async move {
+        let Some(bucket) = storage::backup_objects(config, String::new()) else { return Ok(()) };
+        let index = bucket.index().await?.filter(|index| index.cluster_id == member.cluster().to_string());
+        let Some(index) = index.filter(|_| member.require_level(feature_level::FORKS).is_ok()) else { return Ok(()) };
 
-    let mut directories = index.former;
-    directories.push(PreviousDirectory { folder: index.folder, nodes: index.nodes, expires_at: 0 });
-    directories.retain(|directory| directory.folder != directory_of(member.cluster(), member.identity.incarnation));
-    for directory in directories {
-        let objects = bucket.in_directory(directory.folder);
-        if faults::planted(faults::Bug::DeletePreviousBackupKeys) {
-            super::schedule::delete_all_keys(&objects, &directory.nodes).await?;
-        }
-        let listed = backups_in(member, config, opener, &objects, &directory.nodes).await?;
-        let known =
-            [backup_catalogue::backups(&member.node.local()), inherited_backups::all(&member.node.local())].concat();
-        let has_key: BTreeMap<u64, bool> =
-            known.iter().map(|backup| (backup.saved_at, !backup.key_sealed.is_empty())).collect();
+        let mut directories = index.former;
+        directories.push(PreviousDirectory { folder: index.folder, nodes: index.nodes, expires_at: 0 });
+        directories.retain(|directory| directory.folder != directory_of(member.cluster(), member.identity.incarnation));
+        for directory in directories {
+            let objects = bucket.in_directory(directory.folder);
+            if faults::planted(faults::Bug::DeletePreviousBackupKeys) {
+                super::schedule::delete_all_keys(&objects, &directory.nodes).await?;
+            }
+            let listed = backups_in(member, config, opener, &objects, &directory.nodes).await?;
+            let known = [backup_catalogue::backups(&member.node.local()), inherited_backups::all(&member.node.local())]
+                .concat();
+            let has_key: BTreeMap<u64, bool> =
+                known.iter().map(|backup| (backup.saved_at, !backup.key_sealed.is_empty())).collect();
 
-        let mut new = Vec::new();
-        for backup in listed.into_values() {
-            // A known backup is recorded again if its key was missing and has been found.
-            let is_new = has_key.get(&backup.saved_at).is_none_or(|has_key| !has_key && !backup.key_sealed.is_empty());
-            if is_new && bucket.in_directory(backup.folder.clone()).has(&manifest_of(backup.saved_at)).await? {
-                new.push(backup);
+            let mut new = Vec::new();
+            for backup in listed.into_values() {
+                // A known backup is recorded again if its key was missing and has been found.
+                let is_new =
+                    has_key.get(&backup.saved_at).is_none_or(|has_key| !has_key && !backup.key_sealed.is_empty());
+                if is_new && bucket.in_directory(backup.folder.clone()).has(&manifest_of(backup.saved_at)).await? {
+                    new.push(backup);
+                }
+            }
+
+            for batch in new.chunks(limits::INHERITED_AT_ONCE) {
+                member.propose(InheritBackups { backups: batch.to_vec() }).await?;
             }
         }
-
-        for batch in new.chunks(limits::INHERITED_AT_ONCE) {
-            member.propose(InheritBackups { backups: batch.to_vec() }).await?;
-        }
-    }
-    Ok(())
+        Ok(())
+    })
 }
 
 /// The backups that the objects of one incarnation name, by their times. Releases up to 0.2.0 leave no catalogue.
@@ -136,15 +144,17 @@ async fn backups_in(
 }
 
 /// The time of the last backup in the bucket, if this node does not know it and it is later than `changed_at`.
-pub async fn backup_after(member: &MemberState, config: &Config, changed_at: u64) -> Option<u64> {
-    let bucket = storage::backup_objects(config, String::new())?;
-    let last = async {
-        let index = bucket.index().await.ok()?.filter(|index| index.cluster_id == member.cluster().to_string())?;
-        bucket.in_directory(index.folder).last().await.ok()?
-    };
-    let last = timeout(limits::SUPERSESSION_TIMEOUT, last).await.ok()??;
-    let is_known = backup_catalogue::backups(&member.node.local()).iter().any(|backup| backup.saved_at == last);
-    (last > changed_at && !is_known).then_some(last)
+pub fn backup_after<'a>(member: &'a MemberState, config: &'a Config, changed_at: u64) -> BoxFuture<'a, Option<u64>> {
+    Box::pin(async move {
+        let bucket = storage::backup_objects(config, String::new())?;
+        let last = async {
+            let index = bucket.index().await.ok()?.filter(|index| index.cluster_id == member.cluster().to_string())?;
+            bucket.in_directory(index.folder).last().await.ok()?
+        };
+        let last = timeout(limits::SUPERSESSION_TIMEOUT, last).await.ok()??;
+        let is_known = backup_catalogue::backups(&member.node.local()).iter().any(|backup| backup.saved_at == last);
+        (last > changed_at && !is_known).then_some(last)
+    })
 }
 
 /// On the leader: examines one inherited backup, or deletes one that has expired.

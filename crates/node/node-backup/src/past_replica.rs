@@ -2,6 +2,7 @@
 
 use crate::storage;
 use crypto::{KeyringFile, RootSeal, Vault};
+use futures::future::BoxFuture;
 use node_base::NodeError;
 use node_config::Config;
 use node_keys::seal::{FileOpener, OpenError};
@@ -25,28 +26,38 @@ const OTHER_SEALS: &str = "For a seal that this node lacks, use --seal-key or --
 ///
 /// # Errors
 /// When there is none, or it cannot be read.
-pub async fn open_past(member: &MemberState, config: &Config, at: Option<u64>) -> Result<Arc<Past>, NodeError> {
-    let mut backups = backup_catalogue::backups(&member.node.local());
-    if at.is_some() {
-        for inherited in recovery::inherited_backups::all(&member.node.local()) {
-            backups.insert(backups.partition_point(|other| other.saved_at < inherited.saved_at), inherited);
+pub fn open_past<'a>(
+    member: &'a MemberState,
+    config: &'a Config,
+    at: Option<u64>,
+) -> BoxFuture<'a, Result<Arc<Past>, NodeError>> {
+    Box::pin(async move {
+        let mut backups = backup_catalogue::backups(&member.node.local());
+        if at.is_some() {
+            for inherited in recovery::inherited_backups::all(&member.node.local()) {
+                backups.insert(backups.partition_point(|other| other.saved_at < inherited.saved_at), inherited);
+            }
         }
-    }
 
-    let not_found = backups.first().map_or_else(
-        || "there is no backup yet".to_owned(),
-        |first| format!("there is no backup of that time: the first is of {}", recovery::time(first.saved_at)),
-    );
-    backups.retain(|backup| at.is_none_or(|at| backup.saved_at <= at));
+        let not_found = backups.first().map_or_else(
+            || "there is no backup yet".to_owned(),
+            |first| format!("there is no backup of that time: the first is of {}", recovery::time(first.saved_at)),
+        );
+        backups.retain(|backup| at.is_none_or(|at| backup.saved_at <= at));
 
-    // Prefer the last backup that has not failed its drill. If all have failed, take the last one anyway.
-    let record = backups.iter().rfind(|backup| backup.drill_failure.is_empty()).or(backups.last());
-    open_backup(member, config, record.ok_or(NodeError::Refused(not_found))?).await
+        // Prefer the last backup that has not failed its drill. If all have failed, take the last one anyway.
+        let record = backups.iter().rfind(|backup| backup.drill_failure.is_empty()).or(backups.last());
+        open_backup(member, config, record.ok_or(NodeError::Refused(not_found))?).await
+    })
 }
 
 /// Opens a backup. One can be open at a time: the caller holds [`MemberState::saving`].
-pub async fn open_backup(member: &MemberState, config: &Config, record: &BackupRecord) -> Result<Arc<Past>, NodeError> {
-    load_backup(member, config, record, storage::past_place(config)).await
+pub fn open_backup<'a>(
+    member: &'a MemberState,
+    config: &'a Config,
+    record: &'a BackupRecord,
+) -> BoxFuture<'a, Result<Arc<Past>, NodeError>> {
+    Box::pin(async move { load_backup(member, config, record, storage::past_place(config)).await })
 }
 
 pub(crate) async fn load_backup(
@@ -75,42 +86,46 @@ pub(crate) async fn load_backup(
 }
 
 /// Opens a snapshot file of this cluster. The caller holds [`MemberState::saving`].
-pub async fn open_file(
-    member: &MemberState,
-    config: &Config,
-    opener: &FileOpener<'_>,
-    path: &Path,
-) -> Result<Arc<Past>, NodeError> {
-    if !path.metadata().map_err(NodeError::file("the node cannot read", path))?.is_file() {
-        return Err(NodeError::Refused(format!("{} is not a regular file", path.display())));
-    }
-    let file = File::open(path).map_err(NodeError::file("the node cannot read", path))?;
-    let reader = Reader::begin(BufReader::new(file))?;
-    if reader.cluster != member.cluster() {
-        return Err(NodeError::Refused(format!("the file is of another cluster, {}", reader.cluster)));
-    }
-    if is_legacy_keyring(&reader.keyring) {
-        return Err(NodeError::Refused("a file of format 1 can only be restored as a whole".to_owned()));
-    }
+pub fn open_file<'a>(
+    member: &'a MemberState,
+    config: &'a Config,
+    opener: &'a FileOpener<'a>,
+    path: &'a Path,
+) -> BoxFuture<'a, Result<Arc<Past>, NodeError>> {
+    Box::pin(async move {
+        if !path.metadata().map_err(NodeError::file("the node cannot read", path))?.is_file() {
+            return Err(NodeError::Refused(format!("{} is not a regular file", path.display())));
+        }
+        let file = File::open(path).map_err(NodeError::file("the node cannot read", path))?;
+        let reader = Reader::begin(BufReader::new(file))?;
+        if reader.cluster != member.cluster() {
+            return Err(NodeError::Refused(format!("the file is of another cluster, {}", reader.cluster)));
+        }
+        if is_legacy_keyring(&reader.keyring) {
+            return Err(NodeError::Refused("a file of format 1 can only be restored as a whole".to_owned()));
+        }
 
-    let head = reader.head.clone();
-    let cluster = reader.cluster.to_string();
-    let wrapped = KeyringFile::wrapped_key(&reader.keyring).unwrap_or_default();
-    let decrypt = |seal: &RootSeal| Vault::of_sealed_keyring(seal, &head.region, &cluster, &reader.keyring);
-    let keyring = opener.open(wrapped, decrypt).await.map_err(|cause| {
-        NodeError::Refused(match cause {
-            OpenError::Sealed(reason) => format!("it needs the seal of {} ({reason}). {OTHER_SEALS}", head.saved_by),
-            cause => format!("failed to open the file: {cause}"),
-        })
-    })?;
-    if !keyring.is_authenticated {
-        opener.warn_unauthenticated(&path.display().to_string());
-    }
-    let vault = keyring.value;
+        let head = reader.head.clone();
+        let cluster = reader.cluster.to_string();
+        let wrapped = KeyringFile::wrapped_key(&reader.keyring).unwrap_or_default();
+        let decrypt = |seal: &RootSeal| Vault::of_sealed_keyring(seal, &head.region, &cluster, &reader.keyring);
+        let keyring = opener.open(wrapped, decrypt).await.map_err(|cause| {
+            NodeError::Refused(match cause {
+                OpenError::Sealed(reason) => {
+                    format!("it needs the seal of {} ({reason}). {OTHER_SEALS}", head.saved_by)
+                }
+                cause => format!("failed to open the file: {cause}"),
+            })
+        })?;
+        if !keyring.is_authenticated {
+            opener.warn_unauthenticated(&path.display().to_string());
+        }
+        let vault = keyring.value;
 
-    let place = storage::past_place(config);
-    let stop = member.stopping().clone();
-    load(move || Past::of_file(reader, vault, &place, &stop)).await
+        let place = storage::past_place(config);
+        let stop = member.stopping().clone();
+        load(move || Past::of_file(reader, vault, &place, &stop)).await
+    })
 }
 
 async fn load(read: impl FnOnce() -> Result<Past, LoadError> + Send + 'static) -> Result<Arc<Past>, NodeError> {

@@ -2,6 +2,7 @@
 
 use crate::cluster_restore::Keys;
 use crate::{limits, storage};
+use futures::future::BoxFuture;
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 use node_base::problems::Problem;
 use node_base::{NodeError, pace};
@@ -59,23 +60,33 @@ fn report_unreadable(saved_at: u64, cause: &NodeError) {
 ///
 /// # Errors
 /// If the bucket cannot be read.
-pub async fn list_backups(member: &MemberState, config: &Config) -> Result<ListBackupsResponse, NodeError> {
-    let own = backup_catalogue::backups(&member.node.local()).into_iter().map(|record| (record, false));
-    let mut records: Vec<_> = own.collect();
-    for record in recovery::inherited_backups::all(&member.node.local()) {
-        records.insert(records.partition_point(|(other, _)| other.saved_at < record.saved_at), (record, true));
-    }
+pub fn list_backups<'a>(
+    member: &'a MemberState,
+    config: &'a Config,
+) -> BoxFuture<'a, Result<ListBackupsResponse, NodeError>> {
+    Box::pin(async move {
+        let own = backup_catalogue::backups(&member.node.local()).into_iter().map(|record| (record, false));
+        let mut records: Vec<_> = own.collect();
+        for record in recovery::inherited_backups::all(&member.node.local()) {
+            records.insert(records.partition_point(|(other, _)| other.saved_at < record.saved_at), (record, true));
+        }
 
-    let mut present = BTreeSet::new();
-    let mut backups = Vec::new();
-    for (record, inherited) in records {
-        let is_there = match storage::backup_objects(config, record.folder.clone()) {
-            Some(objects) => is_in_bucket(member, objects, &record, &mut present).await?,
-            None => true,
-        };
-        backups.push(Backup { missing: !is_there, inherited, held: inherited && record.is_held(), ..listed(record) });
-    }
-    Ok(ListBackupsResponse { backups, without_catalogue: false })
+        let mut present = BTreeSet::new();
+        let mut backups = Vec::new();
+        for (record, inherited) in records {
+            let is_there = match storage::backup_objects(config, record.folder.clone()) {
+                Some(objects) => is_in_bucket(member, objects, &record, &mut present).await?,
+                None => true,
+            };
+            backups.push(Backup {
+                missing: !is_there,
+                inherited,
+                held: inherited && record.is_held(),
+                ..listed(record)
+            });
+        }
+        Ok(ListBackupsResponse { backups, without_catalogue: false })
+    })
 }
 
 async fn is_in_bucket(
@@ -118,63 +129,71 @@ pub fn is_backup_missing(member: &MemberState, saved_at: u64) -> bool {
 ///
 /// # Errors
 /// If the bucket cannot be read, or the seal decrypts none of its keys.
-pub async fn list_bucket(config: &Config, opener: &FileOpener<'_>) -> Result<ListBackupsResponse, NodeError> {
-    let mut backups = Vec::new();
-    let mut present = BTreeSet::new();
-    if let Some(mut keys) = Keys::read(config, opener).await? {
-        let keep = config.backup.as_ref().map_or(0, |backup| backup.keep_days * DAY_MILLIS);
-        for (saved_at, key) in std::mem::take(&mut keys.decrypted) {
-            let mut listed = Backup { saved_at, expires_at: saved_at + keep, missing: true, ..Backup::default() };
-            let read = async {
-                let objects = keys.directory_with(saved_at).await?;
-                if let Some(backup) = OpenBackup::find(objects, saved_at, key).await? {
-                    listed.missing = !has_chunks(&backup, &mut present).await?;
-                    listed.bytes = backup.manifest.chunks.iter().map(|chunk| chunk.bytes).sum();
-                    listed.saved_by = backup.head().saved_by;
+pub fn list_bucket<'a>(
+    config: &'a Config,
+    opener: &'a FileOpener<'a>,
+) -> BoxFuture<'a, Result<ListBackupsResponse, NodeError>> {
+    Box::pin(async move {
+        let mut backups = Vec::new();
+        let mut present = BTreeSet::new();
+        if let Some(mut keys) = Keys::read(config, opener).await? {
+            let keep = config.backup.as_ref().map_or(0, |backup| backup.keep_days * DAY_MILLIS);
+            for (saved_at, key) in std::mem::take(&mut keys.decrypted) {
+                let mut listed = Backup { saved_at, expires_at: saved_at + keep, missing: true, ..Backup::default() };
+                let read = async {
+                    let objects = keys.directory_with(saved_at).await?;
+                    if let Some(backup) = OpenBackup::find(objects, saved_at, key).await? {
+                        listed.missing = !has_chunks(&backup, &mut present).await?;
+                        listed.bytes = backup.manifest.chunks.iter().map(|chunk| chunk.bytes).sum();
+                        listed.saved_by = backup.head().saved_by;
+                    }
+                    Ok::<(), NodeError>(())
+                };
+                // The bucket has just returned the keys, so a failure concerns only this backup.
+                if let Err(cause) = read.await {
+                    report_unreadable(saved_at, &cause);
                 }
-                Ok::<(), NodeError>(())
-            };
-            // The bucket has just returned the keys, so a failure concerns only this backup.
-            if let Err(cause) = read.await {
-                report_unreadable(saved_at, &cause);
+                backups.push(listed);
             }
-            backups.push(listed);
         }
-    }
-    Ok(ListBackupsResponse { backups, without_catalogue: true })
+        Ok(ListBackupsResponse { backups, without_catalogue: true })
+    })
 }
 
 /// Looks for missing backups while this node leads. They are a problem until they are back, expire, or an operator asks for a new one.
-pub async fn watch(member: Arc<MemberState>, config: LiveConfig) {
-    let work = async {
-        // Maps the time of each missing backup to the operator's last request for a backup when it was found missing.
-        let mut missing = BTreeMap::new();
-        let mut next_full_check = Instant::now();
-        let mut examined = None;
-        loop {
-            pace::sleep(limits::BUCKET_CHECK_INTERVAL).await;
-            let bucket = storage::backup_objects(&config.get(), String::new()).filter(|_| member.leads());
-            let asked_at = backup_catalogue::state(&member.node.local()).asked_at;
-            check_versioning(&member, bucket.as_ref(), &mut examined).await;
+pub fn watch(member: Arc<MemberState>, config: LiveConfig) -> BoxFuture<'static, ()> {
+    Box::pin(async move {
+        let work = async {
+            // Maps the time of each missing backup to the operator's last request for a backup when it was found missing.
+            let mut missing = BTreeMap::new();
+            let mut next_full_check = Instant::now();
+            let mut examined = None;
+            loop {
+                pace::sleep(limits::BUCKET_CHECK_INTERVAL).await;
+                let bucket = storage::backup_objects(&config.get(), String::new()).filter(|_| member.leads());
+                let asked_at = backup_catalogue::state(&member.node.local()).asked_at;
+                check_versioning(&member, bucket.as_ref(), &mut examined).await;
 
-            let found = match &bucket {
-                Some(bucket) => find_missing(&member, bucket, &mut next_full_check).await,
-                None => Some(BTreeSet::new()),
-            };
-            if let Some(found) = found {
-                missing = found.iter().map(|at| (*at, missing.get(at).copied().unwrap_or(asked_at))).collect();
-                *member.missing_backups.lock().unwrap_or_else(PoisonError::into_inner) = found;
+                let found = match &bucket {
+                    Some(bucket) => find_missing(&member, bucket, &mut next_full_check).await,
+                    None => Some(BTreeSet::new()),
+                };
+                if let Some(found) = found {
+                    missing = found.iter().map(|at| (*at, missing.get(at).copied().unwrap_or(asked_at))).collect();
+                    *member.missing_backups.lock().unwrap_or_else(PoisonError::into_inner) = found;
+                }
+
+                // A later request counts as the operator's acknowledgement.
+                let unacknowledged: Vec<u64> =
+                    missing.iter().filter(|(_, asked)| **asked == asked_at).map(|(at, _)| *at).collect();
+                member.problems.set(
+                    Problem::BackupMissing,
+                    unacknowledged.last().map(|last| describe(unacknowledged.len(), *last)),
+                );
             }
-
-            // A later request counts as the operator's acknowledgement.
-            let unacknowledged: Vec<u64> =
-                missing.iter().filter(|(_, asked)| **asked == asked_at).map(|(at, _)| *at).collect();
-            member
-                .problems
-                .set(Problem::BackupMissing, unacknowledged.last().map(|last| describe(unacknowledged.len(), *last)));
-        }
-    };
-    member.stopping().run_until_cancelled(work).await;
+        };
+        member.stopping().run_until_cancelled(work).await;
+    })
 }
 
 /// Reports a bucket that keeps previous versions, and with them the keys of expired backups. `examined` is the last backup that was checked.

@@ -5,6 +5,7 @@
 
 use crate::{inheritance, limits, membership_key, presence, shares_mac, snapshot_file, storage, supersession};
 use crypto::{BackupKey, Stanza};
+use futures::future::BoxFuture;
 use node_base::{NodeError, pace};
 use node_config::{Config, LiveConfig};
 use node_records::v1::{AddBackup, AskForBackup, Backup, BackupRecord, ExpireBackup, RecordDrill, ReportBackupFailure};
@@ -88,16 +89,22 @@ struct KeysState {
 }
 
 /// Runs on every node until it stops. A drill decrypts the rows of all `sealed_kinds`.
-pub async fn run(member: Arc<MemberState>, live: LiveConfig, sealed_kinds: fn() -> Vec<SealedRecords>) {
-    scratch_database::remove_leftovers(&live.get().data_dir);
-    let work = async {
-        loop {
-            let config = live.get();
-            member.has_backup_schedule.store(config.backup.is_some(), Ordering::Relaxed);
-            run_until(&member, &config, sealed_kinds, || !Arc::ptr_eq(&config, &live.get())).await;
-        }
-    };
-    member.stopping().run_until_cancelled(work).await;
+pub fn run(
+    member: Arc<MemberState>,
+    live: LiveConfig,
+    sealed_kinds: fn() -> Vec<SealedRecords>,
+) -> BoxFuture<'static, ()> {
+    Box::pin(async move {
+        scratch_database::remove_leftovers(&live.get().data_dir);
+        let work = async {
+            loop {
+                let config = live.get();
+                member.has_backup_schedule.store(config.backup.is_some(), Ordering::Relaxed);
+                run_until(&member, &config, sealed_kinds, || !Arc::ptr_eq(&config, &live.get())).await;
+            }
+        };
+        member.stopping().run_until_cancelled(work).await;
+    })
 }
 
 /// Follows the schedule of a configuration until that `is_reloaded`.
@@ -597,26 +604,28 @@ fn millis(duration: Duration) -> u64 {
 ///
 /// # Errors
 /// When no backup can be saved.
-pub async fn run_backup(member: &MemberState) -> Result<Backup, NodeError> {
-    if member.is_isolated() {
-        return Err(NodeError::Refused(isolation::REASON.to_owned()));
-    }
-    let started_at = Instant::now();
-    let asked_at = member.propose(AskForBackup {}).await?.asked_at;
-    loop {
-        let (last, state) = {
-            let view = member.node.local();
-            (backup_catalogue::backups(&view).pop(), backup_catalogue::state(&view))
-        };
-        if let Some(backup) = last.filter(|last| backup_catalogue::follows(last, asked_at) && last.drilled_at > 0) {
-            return Ok(presence::listed(backup));
+pub fn run_backup(member: &MemberState) -> BoxFuture<'_, Result<Backup, NodeError>> {
+    Box::pin(async move {
+        if member.is_isolated() {
+            return Err(NodeError::Refused(isolation::REASON.to_owned()));
         }
-        if state.failed_at >= asked_at && !state.failure.is_empty() {
-            return Err(NodeError::Refused(state.failure));
+        let started_at = Instant::now();
+        let asked_at = member.propose(AskForBackup {}).await?.asked_at;
+        loop {
+            let (last, state) = {
+                let view = member.node.local();
+                (backup_catalogue::backups(&view).pop(), backup_catalogue::state(&view))
+            };
+            if let Some(backup) = last.filter(|last| backup_catalogue::follows(last, asked_at) && last.drilled_at > 0) {
+                return Ok(presence::listed(backup));
+            }
+            if state.failed_at >= asked_at && !state.failure.is_empty() {
+                return Err(NodeError::Refused(state.failure));
+            }
+            if started_at.elapsed() >= limits::BACKUP_TIMEOUT {
+                return Err(NodeError::Refused("the backup takes long, and goes on; see `lockstep status`".to_owned()));
+            }
+            sleep(node_base::limits::RECONCILE_INTERVAL).await;
         }
-        if started_at.elapsed() >= limits::BACKUP_TIMEOUT {
-            return Err(NodeError::Refused("the backup takes long, and goes on; see `lockstep status`".to_owned()));
-        }
-        sleep(node_base::limits::RECONCILE_INTERVAL).await;
-    }
+    })
 }

@@ -3,6 +3,7 @@
 
 use crate::v1::SharesMacKeyRecord;
 use crypto::{RecordOwner, RootSeal, SharesKey, SharesMacKey, Vault};
+use futures::future::BoxFuture;
 use node_base::NodeError;
 use node_config::Seals;
 use node_keys::seal::{self, FileOpener, GivenShares, Progress};
@@ -55,14 +56,16 @@ pub fn given_mac_keys(member: &MemberState, shares: &GivenShares) -> Vec<SharesM
 }
 
 /// Stores those of the keys that the cluster lacks.
-pub async fn store_mac_keys(member: &MemberState, keys: &[SharesMacKey]) -> Result<(), NodeError> {
-    for key in keys {
-        if mac_key(member, key.set()).is_none() {
-            member.propose(record_of(&member.vault, key)?).await?;
-            tracing::info!("stored the MAC key of the shares");
+pub fn store_mac_keys<'a>(member: &'a MemberState, keys: &'a [SharesMacKey]) -> BoxFuture<'a, Result<(), NodeError>> {
+    Box::pin(async move {
+        for key in keys {
+            if mac_key(member, key.set()).is_none() {
+                member.propose(record_of(&member.vault, key)?).await?;
+                tracing::info!("stored the MAC key of the shares");
+            }
         }
-    }
-    Ok(())
+        Ok(())
+    })
 }
 
 /// Stores the keys as soon as the cluster has a leader and the feature level.
@@ -77,17 +80,23 @@ pub fn store_mac_keys_later(member: &Arc<MemberState>, keys: Vec<SharesMacKey>) 
 }
 
 /// Stores the MAC keys that `seals` require, before this node changes to them.
-pub async fn prepare_mac_keys(member: &MemberState, seals: &Seals, shares: &GivenShares) -> Result<(), NodeError> {
-    if !seals.require_mac() {
-        return Ok(());
-    }
-    member.require_level(feature_level::SHARES_MACS)?;
-    // Another node may have stored a key a moment ago.
-    member.node.read().await.map(drop).map_err(state_machine::ProposeError::from)?;
+pub fn prepare_mac_keys<'a>(
+    member: &'a MemberState,
+    seals: &'a Seals,
+    shares: &'a GivenShares,
+) -> BoxFuture<'a, Result<(), NodeError>> {
+    Box::pin(async move {
+        if !seals.require_mac() {
+            return Ok(());
+        }
+        member.require_level(feature_level::SHARES_MACS)?;
+        // Another node may have stored a key a moment ago.
+        member.node.read().await.map(drop).map_err(state_machine::ProposeError::from)?;
 
-    let mut missing = seals.shares_keys();
-    missing.retain(|set| mac_key(member, *set).is_none());
-    store_mac_keys(member, &require_given(&missing, shares)?).await
+        let mut missing = seals.shares_keys();
+        missing.retain(|set| mac_key(member, *set).is_none());
+        store_mac_keys(member, &require_given(&missing, shares)?).await
+    })
 }
 
 fn sets_of_shares(member: &MemberState) -> Vec<SharesKey> {

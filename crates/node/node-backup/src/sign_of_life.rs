@@ -3,6 +3,7 @@
 
 use crate::snapshot_file::RESTORE_ADVICE;
 use crate::{limits, storage};
+use futures::future::BoxFuture;
 use node_base::{NodeError, pace};
 use node_config::{Config, LiveConfig};
 use node_state::MemberState;
@@ -14,17 +15,20 @@ use tokio::time::{sleep, timeout};
 const OBJECT: &str = "alive";
 
 /// Periodically writes the current time to the heartbeat object, while this node leads.
-pub async fn keep(member: Arc<MemberState>, config: LiveConfig) {
-    loop {
-        pace::sleep(limits::BUCKET_CHECK_INTERVAL).await;
-        let objects =
-            storage::backup_objects(&config.get(), directory_of(member.cluster(), member.identity.incarnation));
-        if let Some(objects) = objects.filter(|_| member.leads() && member.unready().is_none() && !member.is_isolated())
-        {
-            // The schedule reports a bucket that fails.
-            let _ = objects.put(OBJECT, recovery::time(member.clock.now().as_millis()).into_bytes()).await;
+pub fn keep(member: Arc<MemberState>, config: LiveConfig) -> BoxFuture<'static, ()> {
+    Box::pin(async move {
+        loop {
+            pace::sleep(limits::BUCKET_CHECK_INTERVAL).await;
+            let objects =
+                storage::backup_objects(&config.get(), directory_of(member.cluster(), member.identity.incarnation));
+            if let Some(objects) =
+                objects.filter(|_| member.leads() && member.unready().is_none() && !member.is_isolated())
+            {
+                // The schedule reports a bucket that fails.
+                let _ = objects.put(OBJECT, recovery::time(member.clock.now().as_millis()).into_bytes()).await;
+            }
         }
-    }
+    })
 }
 
 /// True if the heartbeat of the newest incarnation changes within `SIGN_OF_LIFE_WAIT`. Waiting for a change, instead of
@@ -45,11 +49,13 @@ pub(crate) async fn is_alive(config: &Config, cluster: ClusterId) -> bool {
 }
 
 /// Rejects a restore beside a cluster that runs.
-pub async fn reject_if_alive(config: &Config, cluster: ClusterId) -> Result<(), NodeError> {
-    if is_alive(config, cluster).await {
-        return Err(NodeError::Refused(format!(
-            "the cluster still runs: its leader writes to the bucket. {RESTORE_ADVICE}"
-        )));
-    }
-    Ok(())
+pub fn reject_if_alive(config: &Config, cluster: ClusterId) -> BoxFuture<'_, Result<(), NodeError>> {
+    Box::pin(async move {
+        if is_alive(config, cluster).await {
+            return Err(NodeError::Refused(format!(
+                "the cluster still runs: its leader writes to the bucket. {RESTORE_ADVICE}"
+            )));
+        }
+        Ok(())
+    })
 }

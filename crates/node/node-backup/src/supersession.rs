@@ -7,6 +7,7 @@
 
 use crate::notice::Notice;
 use crate::{limits, sign_of_life, storage};
+use futures::future::BoxFuture;
 use node_base::problems::Problem;
 use node_base::{NodeError, pace};
 use node_config::{Config, LiveConfig};
@@ -95,36 +96,40 @@ fn reason(member: &MemberState, objects: &Objects, successor: &Notice) -> String
 }
 
 /// Returns true if another incarnation has replaced this node's. The node is not ready from then on, and the caller stops Raft.
-pub async fn is_superseded(member: &MemberState, config: &Config) -> bool {
-    let Some(objects) = own_objects(member, config) else { return false };
-    // A local copy of a valid notice: the incarnation's directory on the first line, then the reason.
-    let note_path = DataDirectory::supersession_in(&member.data_dir);
-    let message = match successor(member, &objects).await {
-        Ok(None) => {
-            if note_path.exists() {
-                let _ = DataDirectory::remove(&note_path);
+pub fn is_superseded<'a>(member: &'a MemberState, config: &'a Config) -> BoxFuture<'a, bool> {
+    Box::pin(async move {
+        let Some(objects) = own_objects(member, config) else { return false };
+        // A local copy of a valid notice: the incarnation's directory on the first line, then the reason.
+        let note_path = DataDirectory::supersession_in(&member.data_dir);
+        let message = match successor(member, &objects).await {
+            Ok(None) => {
+                if note_path.exists() {
+                    let _ = DataDirectory::remove(&note_path);
+                }
+                return false;
             }
-            return false;
-        }
-        // This node has announced its own recovery, and is about to restart as the successor.
-        Ok(Some(successor)) if successor.is_of(member) && holds_recovery_claim(member) => return false,
-        Ok(Some(successor)) => {
-            let reason = reason(member, &objects, &successor);
-            if let Err(cause) = DataDirectory::replace(&note_path, format!("{}\n{reason}", objects.folder).as_bytes()) {
-                tracing::error!(%cause, "failed to record that the cluster was superseded");
+            // This node has announced its own recovery, and is about to restart as the successor.
+            Ok(Some(successor)) if successor.is_of(member) && holds_recovery_claim(member) => return false,
+            Ok(Some(successor)) => {
+                let reason = reason(member, &objects, &successor);
+                if let Err(cause) =
+                    DataDirectory::replace(&note_path, format!("{}\n{reason}", objects.folder).as_bytes())
+                {
+                    tracing::error!(%cause, "failed to record that the cluster was superseded");
+                }
+                reason
             }
-            reason
-        }
-        // A node that has recorded a valid notice stays stopped while the bucket settles nothing.
-        Err(_) => match std::fs::read_to_string(&note_path).unwrap_or_default().split_once('\n') {
-            Some((folder, reason)) if folder == objects.folder => reason.to_owned(),
-            _ => return false,
-        },
-    };
+            // A node that has recorded a valid notice stays stopped while the bucket settles nothing.
+            Err(_) => match std::fs::read_to_string(&note_path).unwrap_or_default().split_once('\n') {
+                Some((folder, reason)) if folder == objects.folder => reason.to_owned(),
+                _ => return false,
+            },
+        };
 
-    tracing::error!("{message}");
-    let _ = member.superseded.set(message);
-    true
+        tracing::error!("{message}");
+        let _ = member.superseded.set(message);
+        true
+    })
 }
 
 /// True if this node has begun to recover the cluster.
@@ -137,34 +142,36 @@ pub fn holds_recovery_claim(member: &MemberState) -> bool {
 ///
 /// # Errors
 /// [`NodeError::Refused`]
-pub async fn reject_second_recovery(member: &MemberState, config: &Config) -> Result<(), NodeError> {
-    let Some(objects) = own_objects(member, config) else { return Ok(()) };
-    match successor(member, &objects).await {
-        Ok(Some(other)) if !other.is_of(member) => {
-            if !is_lost_site(member, config, &other).await {
-                return Err(NodeError::Refused(reason(member, &objects, &other)));
-            }
-
-            // The wait for a sign of life is long enough for another recovery to replace the notice.
-            match successor(member, &objects).await {
-                Ok(Some(latest)) if latest.node_id != other.node_id && !latest.is_of(member) => {
-                    Err(NodeError::Refused(reason(member, &objects, &latest)))
+pub fn reject_second_recovery<'a>(member: &'a MemberState, config: &'a Config) -> BoxFuture<'a, Result<(), NodeError>> {
+    Box::pin(async move {
+        let Some(objects) = own_objects(member, config) else { return Ok(()) };
+        match successor(member, &objects).await {
+            Ok(Some(other)) if !other.is_of(member) => {
+                if !is_lost_site(member, config, &other).await {
+                    return Err(NodeError::Refused(reason(member, &objects, &other)));
                 }
-                _ => Ok(()),
+
+                // The wait for a sign of life is long enough for another recovery to replace the notice.
+                match successor(member, &objects).await {
+                    Ok(Some(latest)) if latest.node_id != other.node_id && !latest.is_of(member) => {
+                        Err(NodeError::Refused(reason(member, &objects, &latest)))
+                    }
+                    _ => Ok(()),
+                }
+            }
+            Ok(_) => Ok(()),
+            Err(cause) => {
+                // What this node knows already still counts, except a promotion: the promoted site may be lost, too.
+                if let Some(reason) = member.superseded.get()
+                    && !member.succession.initialized()
+                {
+                    return Err(NodeError::Refused(reason.clone()));
+                }
+                tracing::warn!(cause = cause.to_string(), "failed to check the bucket for another recovery");
+                Ok(())
             }
         }
-        Ok(_) => Ok(()),
-        Err(cause) => {
-            // What this node knows already still counts, except a promotion: the promoted site may be lost, too.
-            if let Some(reason) = member.superseded.get()
-                && !member.succession.initialized()
-            {
-                return Err(NodeError::Refused(reason.clone()));
-            }
-            tracing::warn!(cause = cause.to_string(), "failed to check the bucket for another recovery");
-            Ok(())
-        }
-    }
+    })
 }
 
 /// True if a promoted standby has written the notice, and shows no sign of life since.
@@ -179,9 +186,11 @@ async fn is_lost_site(member: &MemberState, config: &Config, notice: &Notice) ->
 ///
 /// # Errors
 /// As [`reject_second_recovery`].
-pub async fn announce_recovery(member: &MemberState, config: &Config) -> Result<(), NodeError> {
-    let Some(objects) = own_objects(member, config) else { return Ok(()) };
-    announce(|| reject_second_recovery(member, config), mark(&objects, member)).await
+pub fn announce_recovery<'a>(member: &'a MemberState, config: &'a Config) -> BoxFuture<'a, Result<(), NodeError>> {
+    Box::pin(async move {
+        let Some(objects) = own_objects(member, config) else { return Ok(()) };
+        announce(|| reject_second_recovery(member, config), mark(&objects, member)).await
+    })
 }
 
 /// Mutual exclusion without compare-and-swap (Fischer's protocol): checks for a rival's notice, writes its own, waits,
@@ -201,16 +210,18 @@ async fn announce<Check: Future<Output = Result<(), NodeError>>>(
 }
 
 /// Stops Raft once the cluster is superseded.
-pub async fn watch(member: Arc<MemberState>, config: LiveConfig) {
-    let superseded = async {
-        while member.superseded.get().is_none() {
-            pace::sleep(limits::BUCKET_CHECK_INTERVAL).await;
-            is_superseded(&member, &config.get()).await;
+pub fn watch(member: Arc<MemberState>, config: LiveConfig) -> BoxFuture<'static, ()> {
+    Box::pin(async move {
+        let superseded = async {
+            while member.superseded.get().is_none() {
+                pace::sleep(limits::BUCKET_CHECK_INTERVAL).await;
+                is_superseded(&member, &config.get()).await;
+            }
+        };
+        if member.stopping().run_until_cancelled(superseded).await.is_some() {
+            member.node.shutdown().await;
         }
-    };
-    if member.stopping().run_until_cancelled(superseded).await.is_some() {
-        member.node.shutdown().await;
-    }
+    })
 }
 
 #[cfg(test)]

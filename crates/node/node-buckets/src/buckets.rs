@@ -7,6 +7,7 @@ mod syslog;
 use async_trait::async_trait;
 use cloudtrail::BucketKind;
 use directories::Directories;
+use futures::future::BoxFuture;
 use node_config::{Config, LiveConfig, LocalBucket, S3Bucket, SyslogBucket, admits};
 use node_records::isolation;
 use state_machine::AccountId;
@@ -62,49 +63,59 @@ impl ConfiguredBuckets {
     }
 
     /// Creates or replaces an object. `metadata` is stored with it.
-    pub async fn write(
-        &self,
-        bucket: &str,
-        key: &str,
+    pub fn write<'a>(
+        &'a self,
+        bucket: &'a str,
+        key: &'a str,
         body: Vec<u8>,
-        metadata: &[(&'static str, String)],
-    ) -> Result<(), String> {
-        match self.s3(bucket) {
-            Some(bucket) => s3::put(bucket, key, body, metadata).await,
-            None => self.directories.put(bucket, key, body, metadata).await,
-        }
+        metadata: &'a [(&'static str, String)],
+    ) -> BoxFuture<'a, Result<(), String>> {
+        Box::pin(async move {
+            match self.s3(bucket) {
+                Some(bucket) => s3::put(bucket, key, body, metadata).await,
+                None => self.directories.put(bucket, key, body, metadata).await,
+            }
+        })
     }
 
     /// Reads an object; `None` if there is none.
-    pub async fn read(&self, bucket: &str, key: &str) -> Result<Option<Vec<u8>>, String> {
-        match self.s3(bucket) {
-            Some(bucket) => s3::get(bucket, key).await,
-            None => self.directories.get(bucket, key).await,
-        }
+    pub fn read<'a>(&'a self, bucket: &'a str, key: &'a str) -> BoxFuture<'a, Result<Option<Vec<u8>>, String>> {
+        Box::pin(async move {
+            match self.s3(bucket) {
+                Some(bucket) => s3::get(bucket, key).await,
+                None => self.directories.get(bucket, key).await,
+            }
+        })
     }
 
     /// Returns true if an object exists.
-    pub async fn has(&self, bucket: &str, key: &str) -> Result<bool, String> {
-        match self.s3(bucket) {
-            Some(bucket) => s3::has(bucket, key).await,
-            None => self.directories.has_object(bucket, key).await,
-        }
+    pub fn has<'a>(&'a self, bucket: &'a str, key: &'a str) -> BoxFuture<'a, Result<bool, String>> {
+        Box::pin(async move {
+            match self.s3(bucket) {
+                Some(bucket) => s3::has(bucket, key).await,
+                None => self.directories.has_object(bucket, key).await,
+            }
+        })
     }
 
     /// Returns true if the bucket keeps previous versions of an object that exists.
-    pub async fn is_versioned(&self, bucket: &str, key: &str) -> Result<bool, String> {
-        match self.s3(bucket) {
-            Some(bucket) => s3::is_versioned(bucket, key).await,
-            None => Ok(false),
-        }
+    pub fn is_versioned<'a>(&'a self, bucket: &'a str, key: &'a str) -> BoxFuture<'a, Result<bool, String>> {
+        Box::pin(async move {
+            match self.s3(bucket) {
+                Some(bucket) => s3::is_versioned(bucket, key).await,
+                None => Ok(false),
+            }
+        })
     }
 
     /// Deletes an object, if it exists.
-    pub async fn delete(&self, bucket: &str, key: &str) -> Result<(), String> {
-        match self.s3(bucket) {
-            Some(bucket) => s3::delete(bucket, key).await,
-            None => self.directories.delete(bucket, key).await,
-        }
+    pub fn delete<'a>(&'a self, bucket: &'a str, key: &'a str) -> BoxFuture<'a, Result<(), String>> {
+        Box::pin(async move {
+            match self.s3(bucket) {
+                Some(bucket) => s3::delete(bucket, key).await,
+                None => self.directories.delete(bucket, key).await,
+            }
+        })
     }
 }
 

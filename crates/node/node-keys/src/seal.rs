@@ -10,6 +10,7 @@ use crypto::{
     CryptoError, DevSeal, GeneratedKeySeal, KeyFileSeal, KeyringFile, RootKey, RootSeal, Seal, SharesKey, Stanza,
     Vault, stanzas,
 };
+use futures::future::BoxFuture;
 use node_base::NodeError;
 use node_config::{Config, SealConfig, Seals};
 use node_disk::DataDirectory;
@@ -100,76 +101,86 @@ pub fn open_key_file(path: &Path) -> Result<KeyFileSeal, NodeError> {
 /// # Errors
 /// [`NodeError::Sealed`] when no seal decrypts the root key yet. [`NodeError::Refused`] for a dev seal elsewhere, and
 /// [`NodeError::Crypto`] when the only seal cannot be used.
-pub async fn open(
-    config: &Config,
-    directory: &DataDirectory,
+pub fn open<'a>(
+    config: &'a Config,
+    directory: &'a DataDirectory,
     dev: bool,
-    shares: &GivenShares,
-) -> Result<Arc<RootSeal>, NodeError> {
-    reject_dev_seal(config, dev)?;
-    if let Some(open) = shares.open() {
-        return Ok(open);
-    }
-
-    let direct = direct_seals(config)?;
-    let identity = Identity::read(&directory.identity()).ok().flatten();
-    let mut roots: Vec<(Vec<Stanza>, RootKey)> = Vec::new();
-    let secrets = secrets(directory, identity.as_ref());
-    for secret in &secrets {
-        let Some(file_stanzas) = stanzas(secret) else { continue };
-        if roots.iter().any(|(known, _)| *known == file_stanzas) {
-            continue;
+    shares: &'a GivenShares,
+) -> BoxFuture<'a, Result<Arc<RootSeal>, NodeError>> {
+    Box::pin(async move {
+        reject_dev_seal(config, dev)?;
+        if let Some(open) = shares.open() {
+            return Ok(open);
         }
-        match open_root(config, shares, &file_stanzas, identity.as_ref()).await {
-            Ok(root) => roots.push((file_stanzas, root)),
-            Err(cause) if roots.is_empty() => return Err(cause),
-            // After an interrupted change of the seals, the identity's root key decrypts the file.
-            Err(cause) => tracing::warn!(%cause, "a file of this node has other seals than its identity"),
+
+        let direct = direct_seals(config)?;
+        let identity = Identity::read(&directory.identity()).ok().flatten();
+        let mut roots: Vec<(Vec<Stanza>, RootKey)> = Vec::new();
+        let secrets = secrets(directory, identity.as_ref());
+        for secret in &secrets {
+            let Some(file_stanzas) = stanzas(secret) else { continue };
+            if roots.iter().any(|(known, _)| *known == file_stanzas) {
+                continue;
+            }
+            match open_root(config, shares, &file_stanzas, identity.as_ref()).await {
+                Ok(root) => roots.push((file_stanzas, root)),
+                Err(cause) if roots.is_empty() => return Err(cause),
+                // After an interrupted change of the seals, the identity's root key decrypts the file.
+                Err(cause) => tracing::warn!(%cause, "a file of this node has other seals than its identity"),
+            }
         }
-    }
 
-    // Secrets of format 1 have no stanzas: only a key file decrypts them.
-    let is_format_1 = roots.is_empty() && !secrets.is_empty();
-    if is_format_1 && direct.is_empty() && !is_configured(&config.seal, "file") {
-        return Err(NodeError::Sealed(unconfigured("file")));
-    }
+        // Secrets of format 1 have no stanzas: only a key file decrypts them.
+        let is_format_1 = roots.is_empty() && !secrets.is_empty();
+        if is_format_1 && direct.is_empty() && !is_configured(&config.seal, "file") {
+            return Err(NodeError::Sealed(unconfigured("file")));
+        }
 
-    let mut roots = roots.into_iter();
-    let Some((root_stanzas, root)) = roots.next() else { return new(config, dev).await };
-    let seal = RootSeal::new(root, &root_stanzas, direct).map_err(NodeError::crypto("opening the seal"))?;
-    for (_, previous_root) in roots {
-        seal.add_previous(previous_root);
-    }
-    // The seals open the files under those keys too, so the node starts without them.
-    if let Err(cause) = replacement::load_previous_keys(&seal, config, shares).await {
-        tracing::warn!(%cause, "failed to decrypt the node's previous root keys");
-    }
-    Ok(Arc::new(seal))
+        let mut roots = roots.into_iter();
+        let Some((root_stanzas, root)) = roots.next() else { return new(config, dev).await };
+        let seal = RootSeal::new(root, &root_stanzas, direct).map_err(NodeError::crypto("opening the seal"))?;
+        for (_, previous_root) in roots {
+            seal.add_previous(previous_root);
+        }
+        // The seals open the files under those keys too, so the node starts without them.
+        if let Err(cause) = replacement::load_previous_keys(&seal, config, shares).await {
+            tracing::warn!(%cause, "failed to decrypt the node's previous root keys");
+        }
+        Ok(Arc::new(seal))
+    })
 }
 
 /// The seal of a new node.
 ///
 /// # Errors
 /// As [`open`], and when one of the seals cannot be used.
-pub async fn new(config: &Config, dev: bool) -> Result<Arc<RootSeal>, NodeError> {
-    reject_dev_seal(config, dev)?;
-    let direct = direct_seals(config)?;
-    let root = RootKey::generate();
-    let stanzas = wrap_all(&config.seal, &config.data_dir, &root).await?;
-    Ok(Arc::new(RootSeal::new(root, &stanzas, direct).map_err(NodeError::crypto("making the seal"))?))
+pub fn new(config: &Config, dev: bool) -> BoxFuture<'_, Result<Arc<RootSeal>, NodeError>> {
+    Box::pin(async move {
+        reject_dev_seal(config, dev)?;
+        let direct = direct_seals(config)?;
+        let root = RootKey::generate();
+        let stanzas = wrap_all(&config.seal, &config.data_dir, &root).await?;
+        Ok(Arc::new(RootSeal::new(root, &stanzas, direct).map_err(NodeError::crypto("making the seal"))?))
+    })
 }
 
 /// Has each seal wrap a root key.
 ///
 /// # Errors
 /// When one of the seals cannot be used.
-pub async fn wrap_all(seals: &Seals, data_dir: &Path, root: &RootKey) -> Result<Vec<Stanza>, NodeError> {
-    let mut stanzas = Vec::new();
-    for seal in seals.iter().filter(|seal| **seal != SealConfig::Peers) {
-        let wrapped = wrap(seal, data_dir, root).await;
-        stanzas.push(wrapped.map_err(|cause| NodeError::Refused(format!("the seal {}: {cause}", seal.kind())))?);
-    }
-    Ok(stanzas)
+pub fn wrap_all<'a>(
+    seals: &'a Seals,
+    data_dir: &'a Path,
+    root: &'a RootKey,
+) -> BoxFuture<'a, Result<Vec<Stanza>, NodeError>> {
+    Box::pin(async move {
+        let mut stanzas = Vec::new();
+        for seal in seals.iter().filter(|seal| **seal != SealConfig::Peers) {
+            let wrapped = wrap(seal, data_dir, root).await;
+            stanzas.push(wrapped.map_err(|cause| NodeError::Refused(format!("the seal {}: {cause}", seal.kind())))?);
+        }
+        Ok(stanzas)
+    })
 }
 
 /// The sets of shares that unseal this node: those on its disk, and those of its configuration.

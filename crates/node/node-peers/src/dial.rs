@@ -1,6 +1,7 @@
 //! Connects to a peer for calls outside Raft: one connection for a few calls, over peer TLS.
 
 use crate::{limits, relay};
+use futures::future::BoxFuture;
 use hyper_util::rt::TokioIo;
 use node_base::NodeError;
 use node_records::v1::peer_service_client::PeerServiceClient;
@@ -76,35 +77,37 @@ pub async fn channel(address: &str, name: &str, tls: Arc<ClientConfig>) -> Resul
     channel_from(None, address, name, tls).await
 }
 
-async fn channel_from(
+fn channel_from<'a>(
     source: Option<IpAddr>,
-    address: &str,
-    name: &str,
+    address: &'a str,
+    name: &'a str,
     tls: Arc<ClientConfig>,
-) -> Result<Channel, NodeError> {
-    let name = ServerName::try_from(name.to_owned()).map_err(|cause| NodeError::peer(address, cause))?;
-    let connector = TlsConnector::from(tls);
-    let target = address.to_owned();
-    let connect = service_fn(move |_| {
-        let connector = connector.clone();
-        let target = target.clone();
-        let name = name.clone();
-        async move {
-            let stream = self::connect(source, &target).await?;
-            Ok::<_, std::io::Error>(TokioIo::new(connector.connect(name, stream).await?))
-        }
-    });
+) -> BoxFuture<'a, Result<Channel, NodeError>> {
+    Box::pin(async move {
+        let name = ServerName::try_from(name.to_owned()).map_err(|cause| NodeError::peer(address, cause))?;
+        let connector = TlsConnector::from(tls);
+        let target = address.to_owned();
+        let connect = service_fn(move |_| {
+            let connector = connector.clone();
+            let target = target.clone();
+            let name = name.clone();
+            async move {
+                let stream = self::connect(source, &target).await?;
+                Ok::<_, std::io::Error>(TokioIo::new(connector.connect(name, stream).await?))
+            }
+        });
 
-    // The URI is for HTTP/2's headers alone; the connector above goes to `address`.
-    let endpoint = Endpoint::from_static("http://peer.lockstep")
-        .connect_timeout(limits::CONNECT_TIMEOUT)
-        .timeout(limits::PEER_CALL_TIMEOUT)
-        .http2_keep_alive_interval(limits::PEER_KEEP_ALIVE)
-        .keep_alive_timeout(limits::PEER_KEEP_ALIVE);
-    tokio::time::timeout(limits::CONNECT_TIMEOUT, endpoint.connect_with_connector(connect))
-        .await
-        .map_err(|_| NodeError::peer(address, "no connection in time"))?
-        .map_err(|cause| NodeError::peer(address, causes(&cause)))
+        // The URI is for HTTP/2's headers alone; the connector above goes to `address`.
+        let endpoint = Endpoint::from_static("http://peer.lockstep")
+            .connect_timeout(limits::CONNECT_TIMEOUT)
+            .timeout(limits::PEER_CALL_TIMEOUT)
+            .http2_keep_alive_interval(limits::PEER_KEEP_ALIVE)
+            .keep_alive_timeout(limits::PEER_KEEP_ALIVE);
+        tokio::time::timeout(limits::CONNECT_TIMEOUT, endpoint.connect_with_connector(connect))
+            .await
+            .map_err(|_| NodeError::peer(address, "no connection in time"))?
+            .map_err(|cause| NodeError::peer(address, causes(&cause)))
+    })
 }
 
 /// An error with all its causes: tonic's own message is only "transport error".

@@ -2,6 +2,7 @@
 //! It holds no secret.
 
 use crate::limits;
+use futures::future::BoxFuture;
 use node_base::NodeError;
 use node_base::trigger::Trigger;
 use node_disk::DataDirectory;
@@ -123,26 +124,29 @@ impl KnownPeers {
 }
 
 /// Updates the file of node `me` whenever the tables list other peers, until `stop`.
-pub async fn keep_current(node: Arc<Node>, me: NodeId, path: PathBuf, stop: CancellationToken) {
-    let mut trigger = Trigger::new(&node, stop);
-    let mut written = KnownPeers::read(&path);
-    loop {
-        // While a node catches up, its tables are older than the list that it got at admission.
-        let has_caught_up = written.is_reached_by(&node.local());
-        let current = KnownPeers::of_tables(&node.local()).without(me);
-        if has_caught_up && !current.peers.is_empty() && current.peers != written.peers {
-            match current.write(&path) {
-                Ok(()) => written = current,
-                Err(cause) => tracing::warn!(%cause, "failed to save the peers' addresses"),
+pub fn keep_current(node: Arc<Node>, me: NodeId, path: PathBuf, stop: CancellationToken) -> BoxFuture<'static, ()> {
+    Box::pin(async move {
+        let mut trigger = Trigger::new(&node, stop);
+        let mut written = KnownPeers::read(&path);
+        loop {
+            // While a node catches up, its tables are older than the list that it got at admission.
+            let has_caught_up = written.is_reached_by(&node.local());
+            let current = KnownPeers::of_tables(&node.local()).without(me);
+            if has_caught_up && !current.peers.is_empty() && current.peers != written.peers {
+                match current.write(&path) {
+                    Ok(()) => written = current,
+                    Err(cause) => tracing::warn!(%cause, "failed to save the peers' addresses"),
+                }
+            }
+
+            // Check more often while the file is empty: a node that lost its database then would know no peer.
+            let pause =
+                if written.peers.is_empty() { limits::FIRST_PEERS_INTERVAL } else { limits::KNOWN_PEERS_INTERVAL };
+            if !trigger.next(pause, node_base::limits::IDLE_INTERVAL).await {
+                return;
             }
         }
-
-        // Check more often while the file is empty: a node that lost its database then would know no peer.
-        let pause = if written.peers.is_empty() { limits::FIRST_PEERS_INTERVAL } else { limits::KNOWN_PEERS_INTERVAL };
-        if !trigger.next(pause, node_base::limits::IDLE_INTERVAL).await {
-            return;
-        }
-    }
+    })
 }
 
 #[cfg(test)]

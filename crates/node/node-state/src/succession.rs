@@ -4,7 +4,7 @@
 //! The founder is the standby node whose log continues, and the fork is the last entry that both incarnations share.
 //! A node writes the file when it learns of the promotion, and deletes it once a start finds that in its tables.
 
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use node_base::NodeError;
 use node_disk::DataDirectory;
 use node_peers::dial::dial;
@@ -159,20 +159,22 @@ pub fn keep_rejoin_file(data_dir: &Path) -> Result<(), NodeError> {
 }
 
 /// Those of `peers` (address and name) that respond from a later incarnation. The others would admit a node to the one that has ended.
-pub async fn successors(
+pub fn successors<'a>(
     peers: Vec<(String, String)>,
-    tls: &Arc<ClientConfig>,
-    ended: &Succession,
-) -> Vec<(String, String)> {
-    let ask = |(address, name): (String, String)| async move {
-        let mut peer = dial(&address, &name, tls.clone()).await.ok()?;
-        let incarnation_id = peer.report(ReportRequest {}).await.ok()?.into_inner().incarnation_id?;
-        // A peer that is rejoining has the new incarnation before its data. It is no sign that the promoted site still exists.
-        let theirs = peer.status(StatusRequest {}).await.ok()?.into_inner().membership?;
-        let has_caught_up = theirs.members.iter().any(|member| member.node_id == theirs.node_id);
-        (has_caught_up && !ended.former_ids.contains(&incarnation_id)).then_some((address, name))
-    };
-    join_all(peers.into_iter().map(ask)).await.into_iter().flatten().collect()
+    tls: &'a Arc<ClientConfig>,
+    ended: &'a Succession,
+) -> BoxFuture<'a, Vec<(String, String)>> {
+    Box::pin(async move {
+        let ask = |(address, name): (String, String)| async move {
+            let mut peer = dial(&address, &name, tls.clone()).await.ok()?;
+            let incarnation_id = peer.report(ReportRequest {}).await.ok()?.into_inner().incarnation_id?;
+            // A peer that is rejoining has the new incarnation before its data. It is no sign that the promoted site still exists.
+            let theirs = peer.status(StatusRequest {}).await.ok()?.into_inner().membership?;
+            let has_caught_up = theirs.members.iter().any(|member| member.node_id == theirs.node_id);
+            (has_caught_up && !ended.former_ids.contains(&incarnation_id)).then_some((address, name))
+        };
+        join_all(peers.into_iter().map(ask)).await.into_iter().flatten().collect()
+    })
 }
 
 #[cfg(test)]

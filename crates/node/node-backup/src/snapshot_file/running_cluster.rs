@@ -4,7 +4,7 @@
 //! file's members. One is alive when it presents a certificate of that cluster, of any incarnation. It is gone when nothing,
 //! or another program, listens at its address. One that does not respond may be paused or cut off: it counts as alive.
 
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use node_base::NodeError;
 use node_keys::peer_tls;
 use node_peers::dial::dial;
@@ -46,43 +46,45 @@ struct Addresses<'a> {
 ///
 /// # Errors
 /// [`NodeError::Refused`] when the cluster may run.
-pub async fn reject_if_cluster_runs(
+pub fn reject_if_cluster_runs<'a>(
     cluster: ClusterId,
-    standing: &SavedState,
-    own_address: &str,
-) -> Result<(), NodeError> {
-    let members = standing.members();
-    let others: Vec<_> = members.iter().filter(|(member, _)| member.peer_addr != own_address).collect();
-    let states = join_all(others.iter().map(|(member, _)| probe_member(&member.peer_addr, cluster))).await;
+    standing: &'a SavedState,
+    own_address: &'a str,
+) -> BoxFuture<'a, Result<(), NodeError>> {
+    Box::pin(async move {
+        let members = standing.members();
+        let others: Vec<_> = members.iter().filter(|(member, _)| member.peer_addr != own_address).collect();
+        let states = join_all(others.iter().map(|(member, _)| probe_member(&member.peer_addr, cluster))).await;
 
-    let mut voters = Addresses::default();
-    let mut learners = Addresses::default();
-    for ((member, is_voter), state) in others.into_iter().zip(states) {
-        let group = if *is_voter { &mut voters } else { &mut learners };
-        match state {
-            Liveness::Living => group.living.push(member.peer_addr.as_str()),
-            Liveness::Silent => group.silent.push(member.peer_addr.as_str()),
-            Liveness::Gone => {}
+        let mut voters = Addresses::default();
+        let mut learners = Addresses::default();
+        for ((member, is_voter), state) in others.into_iter().zip(states) {
+            let group = if *is_voter { &mut voters } else { &mut learners };
+            match state {
+                Liveness::Living => group.living.push(member.peer_addr.as_str()),
+                Liveness::Silent => group.silent.push(member.peer_addr.as_str()),
+                Liveness::Gone => {}
+            }
         }
-    }
-    let voter_count = members.iter().filter(|(_, is_voter)| *is_voter).count();
-    reject_possible_majority(voter_count, &voters.living, &voters.silent)?;
+        let voter_count = members.iter().filter(|(_, is_voter)| *is_voter).count();
+        reject_possible_majority(voter_count, &voters.living, &voters.silent)?;
 
-    // A minority is no proof that the cluster has ended: its voters may have changed since the save. So any learner
-    // that may be alive prevents the restore, and so does a voter that serves clients.
-    let mut possibly_serving = [learners.living, learners.silent].concat();
-    for address in voters.living {
-        if keeps_serving(address).await == Some(true) {
-            possibly_serving.push(address);
+        // A minority is no proof that the cluster has ended: its voters may have changed since the save. So any learner
+        // that may be alive prevents the restore, and so does a voter that serves clients.
+        let mut possibly_serving = [learners.living, learners.silent].concat();
+        for address in voters.living {
+            if keeps_serving(address).await == Some(true) {
+                possibly_serving.push(address);
+            }
         }
-    }
-    if possibly_serving.is_empty() {
-        return Ok(());
-    }
-    Err(NodeError::Refused(format!(
-        "members of the cluster in the file still respond, or may be cut off ({}). The cluster may continue there. {RESTORE_ADVICE}",
-        possibly_serving.join(", ")
-    )))
+        if possibly_serving.is_empty() {
+            return Ok(());
+        }
+        Err(NodeError::Refused(format!(
+            "members of the cluster in the file still respond, or may be cut off ({}). The cluster may continue there. {RESTORE_ADVICE}",
+            possibly_serving.join(", ")
+        )))
+    })
 }
 
 /// True if a node says twice that it serves clients. One that has just lost its majority needs a moment to notice.
@@ -118,16 +120,18 @@ fn reject_possible_majority(voters: usize, living: &[&str], silent: &[&str]) -> 
 }
 
 /// Probes a node of `cluster`.
-pub async fn probe_member(address: &str, cluster: ClusterId) -> Liveness {
-    match tokio::time::timeout(node_peers::limits::CONNECT_TIMEOUT, name_at(address)).await {
-        Ok(Ok(Some(name))) if name.cluster == cluster => Liveness::Living,
-        // Another cluster's node, or another program.
-        Ok(Ok(_)) => Liveness::Gone,
-        Ok(Err(cause)) if matches!(cause.kind(), ErrorKind::ConnectionRefused | ErrorKind::InvalidData) => {
-            Liveness::Gone
+pub fn probe_member(address: &str, cluster: ClusterId) -> BoxFuture<'_, Liveness> {
+    Box::pin(async move {
+        match tokio::time::timeout(node_peers::limits::CONNECT_TIMEOUT, name_at(address)).await {
+            Ok(Ok(Some(name))) if name.cluster == cluster => Liveness::Living,
+            // Another cluster's node, or another program.
+            Ok(Ok(_)) => Liveness::Gone,
+            Ok(Err(cause)) if matches!(cause.kind(), ErrorKind::ConnectionRefused | ErrorKind::InvalidData) => {
+                Liveness::Gone
+            }
+            Ok(Err(_)) | Err(_) => Liveness::Silent,
         }
-        Ok(Err(_)) | Err(_) => Liveness::Silent,
-    }
+    })
 }
 
 async fn name_at(address: &str) -> Result<Option<PeerName>, Error> {

@@ -1,6 +1,7 @@
 //! Saves a snapshot: one view of the tables after a read barrier, streamed frame by frame.
 
 use crate::{limits, shares_mac};
+use futures::future::BoxFuture;
 use node_base::NodeError;
 use node_keys::keyring::Sealed;
 use node_records::v1::{BackupHead, IncarnationRecord, NodeRecord, SnapshotFilePiece};
@@ -36,43 +37,49 @@ const ROWS_AT_ONCE: usize = 128;
 ///
 /// # Errors
 /// When the cluster cannot be read, or another save is under way here.
-pub async fn save(member: Arc<MemberState>) -> Result<Pieces, NodeError> {
-    let saving_guard = member.saving.clone().try_lock_owned();
-    let saving_guard =
-        saving_guard.map_err(|_| NodeError::Refused("a snapshot is being saved here already".to_owned()))?;
+pub fn save(member: Arc<MemberState>) -> BoxFuture<'static, Result<Pieces, NodeError>> {
+    Box::pin(async move {
+        let saving_guard = member.saving.clone().try_lock_owned();
+        let saving_guard =
+            saving_guard.map_err(|_| NodeError::Refused("a snapshot is being saved here already".to_owned()))?;
 
-    // An incarnation that has ended has no leader for a read barrier. The node then saves its whole log.
-    let has_ended = member.superseded.get().is_some();
-    if !has_ended {
-        // Every view of this node from here on has what was acknowledged before this call.
-        member.node.read().await.map_err(state_machine::ProposeError::from)?;
-        // Unlike a scheduled backup, a file cannot get its MAC later.
-        if let Some(advice) = shares_mac::missing_required_mac(&member) {
-            return Err(NodeError::Refused(advice));
-        }
-    }
-
-    let (sender, receiver) = mpsc::channel(PIECES_WAITING_MAX);
-    let runtime = Handle::current();
-    tokio::task::spawn_blocking(move || {
-        let _saving_guard = saving_guard;
-        let stop = member.stopping().clone();
-        let sink =
-            PieceSink { sender: sender.clone(), runtime: runtime.clone(), stop, stall: limits::SNAPSHOT_STALL_TIMEOUT };
-        let written = match has_ended {
-            true => super::whole_log::write(&member, sink),
-            false => begin(&member).and_then(|(view, head, keyring)| write(&*view, &head, &keyring, sink)),
-        };
-        match written {
-            Ok((rows, bytes)) => tracing::info!(rows, bytes, "saved a snapshot for the operator"),
-            Err(cause) => {
-                tracing::warn!(%cause, "failed to save a snapshot");
-                // Not awaited: an operator who reads nothing must not block the next save.
-                runtime.spawn(async move { sender.send(Err(Status::aborted(cause.to_string()))).await });
+        // An incarnation that has ended has no leader for a read barrier. The node then saves its whole log.
+        let has_ended = member.superseded.get().is_some();
+        if !has_ended {
+            // Every view of this node from here on has what was acknowledged before this call.
+            member.node.read().await.map_err(state_machine::ProposeError::from)?;
+            // Unlike a scheduled backup, a file cannot get its MAC later.
+            if let Some(advice) = shares_mac::missing_required_mac(&member) {
+                return Err(NodeError::Refused(advice));
             }
         }
-    });
-    Ok(ReceiverStream::new(receiver))
+
+        let (sender, receiver) = mpsc::channel(PIECES_WAITING_MAX);
+        let runtime = Handle::current();
+        tokio::task::spawn_blocking(move || {
+            let _saving_guard = saving_guard;
+            let stop = member.stopping().clone();
+            let sink = PieceSink {
+                sender: sender.clone(),
+                runtime: runtime.clone(),
+                stop,
+                stall: limits::SNAPSHOT_STALL_TIMEOUT,
+            };
+            let written = match has_ended {
+                true => super::whole_log::write(&member, sink),
+                false => begin(&member).and_then(|(view, head, keyring)| write(&*view, &head, &keyring, sink)),
+            };
+            match written {
+                Ok((rows, bytes)) => tracing::info!(rows, bytes, "saved a snapshot for the operator"),
+                Err(cause) => {
+                    tracing::warn!(%cause, "failed to save a snapshot");
+                    // Not awaited: an operator who reads nothing must not block the next save.
+                    runtime.spawn(async move { sender.send(Err(Status::aborted(cause.to_string()))).await });
+                }
+            }
+        });
+        Ok(ReceiverStream::new(receiver))
+    })
 }
 
 /// Writes a file. Returns the numbers of its rows and bytes.

@@ -2,6 +2,7 @@
 //! rest of the log is applied in memory. The node's database stays as it is.
 
 use super::save;
+use futures::future::BoxFuture;
 use node_base::NodeError;
 use node_disk::DataDirectory;
 use node_keys::keyring;
@@ -17,9 +18,11 @@ use store::{Row, StoreError, TableView};
 ///
 /// # Errors
 /// When the node has no keyring, or the disk fails.
-pub async fn save_to(member: Arc<MemberState>, path: PathBuf) -> Result<(), NodeError> {
-    let saving = move || DataDirectory::replace_by(&path, |file| write(&member, file).map(drop));
-    tokio::task::spawn_blocking(saving).await.map_err(failed)?
+pub fn save_to(member: Arc<MemberState>, path: PathBuf) -> BoxFuture<'static, Result<(), NodeError>> {
+    Box::pin(async move {
+        let saving = move || DataDirectory::replace_by(&path, |file| write(&member, file).map(drop));
+        tokio::task::spawn_blocking(saving).await.map_err(failed)?
+    })
 }
 
 /// Writes the tables with the rest of the log applied. Returns the numbers of rows and bytes.

@@ -2,6 +2,7 @@
 
 use super::Keyring;
 use crypto::{Expected, KeyringStatus, TransferSecret};
+use futures::future::BoxFuture;
 use node_base::NodeError;
 use node_peers::dial::dial;
 use node_records::v1::{AdmitResponse, FetchKeyringRequest};
@@ -38,27 +39,29 @@ impl Keyring {
     ///
     /// # Errors
     /// The last peer's error, after [`node_base::limits::ADMISSION_TIMEOUT`].
-    pub async fn fetch_admitted(
-        &self,
-        needed: &Expected,
-        peers: &[(String, String)],
-        tls: &Arc<ClientConfig>,
-    ) -> Result<(), NodeError> {
-        let deadline = tokio::time::Instant::now() + node_base::limits::ADMISSION_TIMEOUT;
-        loop {
-            let mut last_error = NodeError::Refused("there is no peer to ask for the keyring".to_owned());
-            for (address, name) in peers {
-                match self.fetch_from(needed, address, name, tls).await {
-                    Ok(()) => return Ok(()),
-                    Err(cause) => last_error = cause,
+    pub fn fetch_admitted<'a>(
+        &'a self,
+        needed: &'a Expected,
+        peers: &'a [(String, String)],
+        tls: &'a Arc<ClientConfig>,
+    ) -> BoxFuture<'a, Result<(), NodeError>> {
+        Box::pin(async move {
+            let deadline = tokio::time::Instant::now() + node_base::limits::ADMISSION_TIMEOUT;
+            loop {
+                let mut last_error = NodeError::Refused("there is no peer to ask for the keyring".to_owned());
+                for (address, name) in peers {
+                    match self.fetch_from(needed, address, name, tls).await {
+                        Ok(()) => return Ok(()),
+                        Err(cause) => last_error = cause,
+                    }
                 }
-            }
 
-            if tokio::time::Instant::now() >= deadline {
-                return Err(last_error);
+                if tokio::time::Instant::now() >= deadline {
+                    return Err(last_error);
+                }
+                tokio::time::sleep(node_base::limits::ADMISSION_RETRY).await;
             }
-            tokio::time::sleep(node_base::limits::ADMISSION_RETRY).await;
-        }
+        })
     }
 
     /// Fetches the committed keyring from a peer. Durable on return.

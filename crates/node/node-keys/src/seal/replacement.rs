@@ -7,6 +7,7 @@ use super::{GivenShares, SealError, open_root, shares_key, ticket, unwrap_stanza
 use crate::identity::Identity;
 use crate::keyring::Keyring;
 use crypto::{RootKey, RootSeal, Stanza};
+use futures::future::BoxFuture;
 use node_base::NodeError;
 use node_config::{Config, Seals};
 use node_disk::DataDirectory;
@@ -23,17 +24,24 @@ impl NextRootKey {
     ///
     /// # Errors
     /// When one of the seals on the disk does not work, or is not among `seals`.
-    pub async fn generate(current: &RootSeal, seals: &Seals, data_dir: &Path) -> Result<Self, NodeError> {
-        let root = RootKey::generate();
-        let replaced_stanzas = current.stanzas();
-        let mut stanzas = Vec::new();
-        for stanza in &replaced_stanzas {
-            let wrapped = wrap_like(stanza, &root, seals, data_dir).await;
-            stanzas.push(wrapped.map_err(|cause| NodeError::Refused(format!("the seal {}: {cause}", stanza.kind)))?);
-        }
+    pub fn generate<'a>(
+        current: &'a RootSeal,
+        seals: &'a Seals,
+        data_dir: &'a Path,
+    ) -> BoxFuture<'a, Result<Self, NodeError>> {
+        Box::pin(async move {
+            let root = RootKey::generate();
+            let replaced_stanzas = current.stanzas();
+            let mut stanzas = Vec::new();
+            for stanza in &replaced_stanzas {
+                let wrapped = wrap_like(stanza, &root, seals, data_dir).await;
+                stanzas
+                    .push(wrapped.map_err(|cause| NodeError::Refused(format!("the seal {}: {cause}", stanza.kind)))?);
+            }
 
-        let seal = RootSeal::new(root, &stanzas, Vec::new()).map_err(NodeError::crypto("wrapping the root key"))?;
-        Ok(Self { seal, replaced_stanzas })
+            let seal = RootSeal::new(root, &stanzas, Vec::new()).map_err(NodeError::crypto("wrapping the root key"))?;
+            Ok(Self { seal, replaced_stanzas })
+        })
     }
 
     /// Writes the node's files under this key. Durable on return. The node has no ticket then.

@@ -2,6 +2,7 @@
 
 use super::{SealError, shares_key, ticket, unwrap_stanza};
 use crypto::{SharesKey, Stanza};
+use futures::future::BoxFuture;
 use node_config::{SealConfig, Seals};
 use node_records::v1::SealStanding;
 use std::path::Path;
@@ -10,44 +11,46 @@ const DROPPED: &str = "it is not in the configuration, but its key still opens t
                        operator seal migrate once the node runs";
 
 /// Reports for each configured seal whether it can unseal the node, and then the seals that only the disk has.
-pub async fn standing(seals: &Seals, data_dir: &Path, stanzas: &[Stanza]) -> Vec<SealStanding> {
-    let mut standing = Vec::new();
-    let mut unclaimed: Vec<&Stanza> = stanzas.iter().collect();
-    let mut unreachable_kinds = Vec::new();
-    for seal in seals.iter() {
-        let (opens, detail) = if *seal == SealConfig::Peers {
-            ticket::describe(data_dir)
-        } else {
-            match stanzas_of(seal, data_dir, stanzas).await {
-                Ok(own) => {
-                    unclaimed.retain(|stanza| !own.contains(stanza));
-                    (true, seal.shares_key().map(describe_shares).unwrap_or_default())
-                }
-                Err(cause) => {
-                    if !matches!(cause, SealError::WrongKey | SealError::NotMigrated) {
-                        unreachable_kinds.push(seal.kind());
+pub fn standing<'a>(seals: &'a Seals, data_dir: &'a Path, stanzas: &'a [Stanza]) -> BoxFuture<'a, Vec<SealStanding>> {
+    Box::pin(async move {
+        let mut standing = Vec::new();
+        let mut unclaimed: Vec<&Stanza> = stanzas.iter().collect();
+        let mut unreachable_kinds = Vec::new();
+        for seal in seals.iter() {
+            let (opens, detail) = if *seal == SealConfig::Peers {
+                ticket::describe(data_dir)
+            } else {
+                match stanzas_of(seal, data_dir, stanzas).await {
+                    Ok(own) => {
+                        unclaimed.retain(|stanza| !own.contains(stanza));
+                        (true, seal.shares_key().map(describe_shares).unwrap_or_default())
                     }
-                    (false, cause.to_string())
+                    Err(cause) => {
+                        if !matches!(cause, SealError::WrongKey | SealError::NotMigrated) {
+                            unreachable_kinds.push(seal.kind());
+                        }
+                        (false, cause.to_string())
+                    }
                 }
-            }
-        };
-        standing.push(SealStanding { kind: seal.kind().to_owned(), opens, detail, is_dropped: false });
-    }
-
-    // A seal that could not be tried is reported already, and may own one stanza of its kind.
-    for kind in unreachable_kinds {
-        if let Some(index) = unclaimed.iter().position(|stanza| stanza.kind == kind) {
-            unclaimed.remove(index);
+            };
+            standing.push(SealStanding { kind: seal.kind().to_owned(), opens, detail, is_dropped: false });
         }
-    }
 
-    standing.extend(unclaimed.into_iter().map(|stanza| SealStanding {
-        kind: stanza.kind.clone(),
-        opens: false,
-        detail: DROPPED.to_owned(),
-        is_dropped: true,
-    }));
-    standing
+        // A seal that could not be tried is reported already, and may own one stanza of its kind.
+        for kind in unreachable_kinds {
+            if let Some(index) = unclaimed.iter().position(|stanza| stanza.kind == kind) {
+                unclaimed.remove(index);
+            }
+        }
+
+        standing.extend(unclaimed.into_iter().map(|stanza| SealStanding {
+            kind: stanza.kind.clone(),
+            opens: false,
+            detail: DROPPED.to_owned(),
+            is_dropped: true,
+        }));
+        standing
+    })
 }
 
 /// The stanzas that a seal opens: at least one, and more after an interrupted migration. Shares cannot be tried, so only their

@@ -8,6 +8,7 @@ use crate::lifecycle::ports;
 use crate::process::admin;
 use crate::{Config, NodeError, SystemClock};
 use crypto::RootSeal;
+use futures::future::BoxFuture;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -20,51 +21,55 @@ use tokio_util::sync::CancellationToken;
 /// data directory's content runs: a member, or an empty node that waits for init or join. A member may not be ready yet, since it may have no
 /// leader. `path` is the file of `config`, which SIGHUP reloads. After `stop`, the node is not ready, but serves for `shutdown_delay`.
 ///
+/// The future is boxed and the function is not generic, or each calling crate would compile most of a node again.
+///
 /// # Errors
 /// [`NodeError`] when it cannot start. A failure of a running node is logged, and ends the process where the node must not go
 /// on.
-pub async fn serve(
+pub fn serve(
     mut config: Config,
     path: Option<&Path>,
     stop: CancellationToken,
     shutdown_delay: Duration,
-    started: impl FnOnce() + Send,
-) -> Result<(), NodeError> {
-    metrics::recorder();
-    hardening::guard_memory(&config)?;
-    resources::adapt();
+    started: fn(),
+) -> BoxFuture<'_, Result<(), NodeError>> {
+    Box::pin(async move {
+        metrics::recorder();
+        hardening::guard_memory(&config)?;
+        resources::adapt();
 
-    let hang_up = signal(SignalKind::hangup());
-    let mut hang_up = hang_up.map_err(|cause| NodeError::Refused(format!("failed to handle SIGHUP: {cause}")))?;
+        let hang_up = signal(SignalKind::hangup());
+        let mut hang_up = hang_up.map_err(|cause| NodeError::Refused(format!("failed to handle SIGHUP: {cause}")))?;
 
-    let mut started = Some(started);
-    let mut ended_at = None::<Instant>;
-    let mut open_seals = OpenSeals::new();
-    loop {
-        // The host cancels this child token to restart. Only `stop` itself ends the loop.
-        let this_start = stop.child_token();
-        let notify_once = || {
-            if let Some(started) = started.take() {
-                started();
+        let mut started = Some(started);
+        let mut ended_at = None::<Instant>;
+        let mut open_seals = OpenSeals::new();
+        loop {
+            // The host cancels this child token to restart. Only `stop` itself ends the loop.
+            let this_start = stop.child_token();
+            let notify_once = || {
+                if let Some(started) = started.take() {
+                    started();
+                }
+            };
+            // A restart has no delay: the node is needed again at once.
+            let delay = || if stop.is_cancelled() { shutdown_delay } else { Duration::ZERO };
+            let outcome = run(&mut config, &mut open_seals, path, &mut hang_up, &this_start, delay, notify_once).await;
+            if stop.is_cancelled() {
+                return outcome;
             }
-        };
-        // A restart has no delay: the node is needed again at once.
-        let delay = || if stop.is_cancelled() { shutdown_delay } else { Duration::ZERO };
-        let outcome = run(&mut config, &mut open_seals, path, &mut hang_up, &this_start, delay, notify_once).await;
-        if stop.is_cancelled() {
-            return outcome;
-        }
 
-        match outcome {
-            Ok(()) => ended_at = Some(Instant::now()),
-            // The last reads of the previous start may hold the database a moment longer.
-            Err(_) if ended_at.is_some_and(|at| at.elapsed() < limits::BOOTSTRAP_TIMEOUT) => {
-                sleep(node_base::limits::ADMISSION_RETRY).await;
+            match outcome {
+                Ok(()) => ended_at = Some(Instant::now()),
+                // The last reads of the previous start may hold the database a moment longer.
+                Err(_) if ended_at.is_some_and(|at| at.elapsed() < limits::BOOTSTRAP_TIMEOUT) => {
+                    sleep(node_base::limits::ADMISSION_RETRY).await;
+                }
+                failed => return failed,
             }
-            failed => return failed,
+            tracing::info!("restarting");
         }
-        tracing::info!("restarting");
-    }
+    })
 }
 
 /// The seals that stay open from one start to the next, by data directory.
