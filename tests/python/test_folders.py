@@ -129,6 +129,70 @@ def test_changes_can_be_undone_one_after_another(folder):
     assert not document(*folder.command("rollback", second["change"], "--yes"))["changed"]
 
 
+@pytest.mark.parametrize("then", ["unchanged import", "prune", "addition and its rollback"])
+def test_only_its_id_rolls_back_the_first_import(folder, then):
+    folder.store(a="1", b="1")
+    if then == "unchanged import":
+        folder.store(a="1", b="1")
+    elif then == "prune":
+        lockstep("parameter", "import", folder.path, "-", "--prune", "--yes", given=b'{"a": "1"}')
+    else:
+        folder.put("c", "1")
+        done = run(*folder.command("rollback", "--yes"))
+        assert done.returncode == 0 and f"Deleted for good: {folder.path}/c." in done.stderr.decode()
+    before = folder.values()
+    (change,) = [entry["change"] for entry in folder.changes()]
+
+    for words in (["--dry-run"], ["--yes"], ["--yes", "--partial"]):
+        result = document(*folder.command("rollback", *words))
+        assert (result["changed"], result["change"], result["parameters"]) == (False, change, [])
+        assert [entry["name"] for entry in result["kept"]] == [f"{folder.path}/{name}" for name in sorted(before)]
+    done = run(*folder.command("rollback", "--yes"))
+    assert done.returncode == 0 and f"rollback {folder.path} {change} --recursive" in done.stderr.decode()
+    assert folder.values() == before
+
+    assert document(*folder.command("rollback", change, "--yes"))["kept"] == []
+    assert folder.values() == {}
+
+
+def test_rollback_without_an_id_deletes_nothing_after_a_deletion(folder):
+    folder.store(host="h1")
+    folder.store(host="h2", port="p1")
+    folder.put("extra", "1")
+    lockstep(*folder.command("rollback", "--yes"))
+    assert folder.values() == {"host": "h2", "port": "p1"}
+
+    result = document(*folder.command("rollback", "--yes"))
+    assert result["kept"] == [{"name": f"{folder.path}/port", "reason": f"{folder.path}/extra was deleted after this change"}]
+    assert folder.values() == {"host": "h1", "port": "p1"}
+
+    lockstep(*folder.command("rollback", result["change"], "--yes"))
+    assert folder.values() == {"host": "h1"}
+
+
+def test_rollback_deletes_an_addition_despite_earlier_and_unrelated_deletions(folder, ssm):
+    folder.store(a="1", old="1")
+    ssm.delete_parameter(Name=f"{folder.path}/old")
+    ssm.put_parameter(Name=f"{folder.path}ping/a", Value="1", Type="String")
+    folder.put("new", "1")
+    ssm.delete_parameter(Name=f"{folder.path}ping/a")
+
+    done = run(*folder.command("rollback", "--yes"))
+    assert done.returncode == 0 and b"warning" not in done.stderr
+    assert folder.values() == {"a": "1"}
+
+
+def test_rollback_warns_if_it_may_not_look_for_deletions(folder, unique):
+    folder.store(a="1")
+    folder.put("b", "1")
+    user = user_with(unique, ("Allow", "ssm:*", "*"), ("Deny", "ssm:GetParametersByPath", "*"))
+
+    done = run(*folder.command("rollback", "--yes"), **user)
+    assert done.returncode == 0 and b"failed to check for a deletion" in done.stderr
+    assert not document(*folder.command("rollback", "--yes"), **user)["changed"]
+    assert folder.values() == {"a": "1"}
+
+
 def test_rollback_never_stores_a_secure_string_unencrypted(folder):
     folder.put("token", "secret")
     folder.put("token", "public", "String")
@@ -228,7 +292,8 @@ def test_delete_spares_the_name_of_the_folder_and_its_siblings(folder, ssm):
 )
 def test_a_write_after_the_preview_is_a_conflict(folder, ssm, verb, meanwhile):
     folder.store(a="1", b="1")
-    with on_terminal(*folder.command(verb), code=1) as terminal:
+    change = [folder.changes()[0]["change"]] if verb == "rollback" else []
+    with on_terminal(*folder.command(verb, *change), code=1) as terminal:
         terminal.expect(b"[y/N]")
         if meanwhile == "recreate":
             ssm.delete_parameter(Name=f"{folder.path}/b")

@@ -273,7 +273,7 @@ pub struct FolderEdit {
 #[derive(Args, Default)]
 pub struct FolderRollback {
     /// Takes NAME as a path, and VERSION as a change from `history --recursive`, by default the newest. Undoes it in one write,
-    /// after a preview.
+    /// after a preview. Without VERSION, it deletes nothing that the oldest change has created, and nothing after a deletion that it sees.
     #[arg(long, conflicts_with = "if_version")]
     pub recursive: bool,
     /// Rolls back the other parameters if some cannot be rolled back.

@@ -66,6 +66,20 @@ impl Watch {
         }
     }
 
+    /// As [`Self::next`], but returns `None` once all changes up to the position `end` have been returned. That can take until the
+    /// next heartbeat.
+    ///
+    /// # Errors
+    /// As [`Self::next`]
+    pub async fn next_up_to(&mut self, end: i64) -> Result<Option<ParameterChange>, Status> {
+        while self.ready.is_empty() && self.request.from_position < Some(end) {
+            self.receive().await?;
+        }
+
+        let is_in_range = self.ready.front().is_some_and(|change| change.position() <= end);
+        if is_in_range { self.next().await.map(Some) } else { Ok(None) }
+    }
+
     /// Receives one message.
     async fn receive(&mut self) -> Result<(), Status> {
         let request = &self.request;

@@ -2,6 +2,7 @@
 
 mod commit;
 mod delete;
+mod deletions;
 mod edit;
 mod history;
 mod rollback;

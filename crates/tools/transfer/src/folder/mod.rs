@@ -14,4 +14,4 @@ pub use edit::Document;
 pub use error::Error;
 pub use history::{Change, History, Written};
 pub use proposal::{Action, Proposal, Step};
-pub use rollback::{Obstacle, Rollback};
+pub use rollback::{Doubt, Kept, Obstacle, Rollback};

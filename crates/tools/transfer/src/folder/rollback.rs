@@ -1,4 +1,7 @@
 //! Plans the writes that undo one change, and keep all later ones.
+//!
+//! The history shows neither a deletion nor an import that has changed nothing. So its newest change is only a guess at what the user
+//! wants to undo. A wrong update can be undone, but a wrong deletion cannot, so a guess deletes nothing if there is a [`Doubt`].
 
 use super::listing::{self, missing};
 use super::{Action, Change, Error, History, Proposal, Step, Written};
@@ -18,6 +21,28 @@ pub struct Rollback {
     pub obstacles: BTreeMap<String, Obstacle>,
     /// The settings, such as `type`, that the change has altered, by full name. A rollback restores only values.
     pub kept_settings: BTreeMap<String, Vec<&'static str>>,
+    /// The parameters that only a rollback with the change's id deletes.
+    pub kept: Option<Kept>,
+}
+
+/// Parameters that the change has created, and that its rollback does not delete.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Kept {
+    /// Full names, sorted. There is at least one.
+    pub names: Vec<String>,
+    /// Why they stay.
+    pub doubt: Doubt,
+}
+
+/// Why the newest change in the history may not be the one that the user means.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum Doubt {
+    /// Undoing it would empty the folder.
+    #[error("this is the oldest change of the folder")]
+    OldestChange,
+    /// The parameter with this full name was deleted after the change.
+    #[error("{0} was deleted after this change")]
+    LaterDeletion(String),
 }
 
 /// Why a parameter cannot be rolled back.
@@ -44,13 +69,16 @@ pub enum Obstacle {
 type Values<'a> = BTreeMap<(&'a str, u64), Result<String, CallError>>;
 
 impl Rollback {
-    /// Plans to undo the change with this id, or else the newest one.
+    /// Plans to undo the change with this id, or else the newest one. Without an id, it keeps what the oldest change has created. The
+    /// history has no deletions, so a caller who knows of a later one must tell [`Self::keep_created`].
     ///
     /// # Errors
     /// Those of [`History::read`], and [`Error::NoSuchChange`].
     pub async fn plan(place: &Place<'_>, id: Option<&str>) -> Result<Self, Error> {
         let history = History::read(place).await?;
-        let change = select(history.changes(), id)?;
+        let changes = history.changes();
+        let has_one_change = changes.len() == 1;
+        let change = select(changes, id)?;
         let values = read_values(place, &history, &change).await?;
 
         let mut proposal = Proposal::new(history.listing.clone());
@@ -74,7 +102,27 @@ impl Rollback {
         for (name, _) in history.truncated().filter(|(_, oldest_ms)| *oldest_ms > change.written_at_ms) {
             obstacles.insert(name.to_owned(), Obstacle::Unknown);
         }
-        Ok(Self { change, proposal, obstacles, kept_settings })
+
+        let mut rollback = Self { change, proposal, obstacles, kept_settings, kept: None };
+        if id.is_none() && has_one_change {
+            rollback.keep_created(Doubt::OldestChange);
+        }
+        Ok(rollback)
+    }
+
+    /// Returns the full names of the parameters that it deletes for good.
+    pub fn deleted(&self) -> Vec<String> {
+        let deletions = self.proposal.steps.iter().filter(|step| matches!(step.action, Action::Delete));
+        deletions.map(|step| step.name.clone()).collect()
+    }
+
+    /// Moves all deletions from the proposal to [`Self::kept`]. The updates stay.
+    pub fn keep_created(&mut self, doubt: Doubt) {
+        let names = self.deleted();
+        if !names.is_empty() {
+            self.proposal.steps.retain(|step| !matches!(step.action, Action::Delete));
+            self.kept = Some(Kept { names, doubt });
+        }
     }
 }
 
@@ -152,4 +200,97 @@ fn altered_settings(history: &History, written: &Written) -> Vec<&'static str> {
     let before = written.previous_version.and_then(|number| history.version(&written.name, number));
     let after = history.version(&written.name, written.version);
     before.zip(after).map(|(before, after)| before.differences(after)).unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{Api, Kind, Request};
+    use futures::FutureExt as _;
+    use serde_json::Value;
+
+    /// The stored versions, each as its name, its number and the second of its write. The value of a version is its number.
+    struct Folder(&'static [(&'static str, u64, u64)]);
+
+    impl Folder {
+        fn respond(&self, operation: &str, request: &Value) -> Value {
+            let entry = |&(name, number, second): &(&str, u64, u64)| json!({"Name": name, "Version": number, "LastModifiedDate": second});
+            let name = request["Name"].as_str().unwrap_or_default();
+            match operation {
+                "DescribeParameters" => {
+                    let newest: BTreeMap<_, _> = self.0.iter().map(|version| (version.0, entry(version))).collect();
+                    json!({"Parameters": newest.into_values().collect::<Value>()})
+                }
+                "GetParameterHistory" => {
+                    let versions = self.0.iter().filter(|version| version.0 == name);
+                    json!({"Parameters": versions.map(entry).collect::<Value>()})
+                }
+                _ => json!({"Parameter": {"Value": name.split_once(':').unwrap().1}}),
+            }
+        }
+
+        fn plan(&self, id: Option<&str>) -> Rollback {
+            let place = Place::new(Kind::Parameter, "/app", self).unwrap();
+            Rollback::plan(&place, id).now_or_never().unwrap().unwrap()
+        }
+    }
+
+    #[async_trait::async_trait]
+    impl Api for Folder {
+        async fn call(&self, request: Request<'_>) -> Result<Value, CallError> {
+            let reads = request.body["Reads"].as_array().unwrap().iter().flat_map(|read| read.as_object().unwrap());
+            let results = reads.map(|(operation, request)| json!({operation: self.respond(operation, request)}));
+            Ok(json!({"Results": results.collect::<Value>()}))
+        }
+
+        fn region(&self) -> &'static str {
+            "us-east-1"
+        }
+    }
+
+    fn steps(rollback: &Rollback) -> Vec<String> {
+        rollback.proposal.steps().iter().map(|step| format!("{} {}", step.action.name(), step.name)).collect()
+    }
+
+    #[test]
+    fn only_its_id_deletes_what_the_oldest_change_created() {
+        // An import from AWS stores several versions of a parameter in one write.
+        let folder = Folder(&[("/app/a", 1, 1), ("/app/b", 1, 1), ("/app/b", 2, 1)]);
+        let guessed = folder.plan(None);
+        let names = vec!["/app/a".to_owned(), "/app/b".to_owned()];
+        assert_eq!(steps(&guessed), [""; 0]);
+        assert_eq!(guessed.kept, Some(Kept { names, doubt: Doubt::OldestChange }));
+
+        let named = folder.plan(Some(&guessed.change.id));
+        assert_eq!(steps(&named), ["delete /app/a", "delete /app/b"]);
+        assert_eq!(named.kept, None);
+    }
+
+    #[test]
+    fn the_latest_addition_is_deleted_without_its_id() {
+        let rollback = Folder(&[("/app/a", 1, 1), ("/app/b", 1, 2)]).plan(None);
+        assert_eq!(rollback.deleted(), ["/app/b"]);
+        assert_eq!(rollback.kept, None);
+    }
+
+    #[test]
+    fn the_oldest_change_of_a_truncated_history_deletes_nothing() {
+        let rollback = Folder(&[("/app/a", 7, 5), ("/app/b", 1, 5)]).plan(None);
+        assert_eq!(steps(&rollback), [""; 0]);
+        assert_eq!(rollback.obstacles["/app/a"], Obstacle::VersionDropped(6));
+        assert_eq!(rollback.kept.unwrap().names, ["/app/b"]);
+    }
+
+    #[test]
+    fn keep_created_leaves_the_updates() {
+        let doubt = Doubt::LaterDeletion("/app/c".to_owned());
+        let mut rollback = Folder(&[("/app/a", 1, 1), ("/app/a", 2, 2), ("/app/b", 1, 2)]).plan(None);
+        rollback.keep_created(doubt.clone());
+        assert_eq!(steps(&rollback), ["update /app/a"]);
+        assert_eq!(rollback.kept, Some(Kept { names: vec!["/app/b".to_owned()], doubt: doubt.clone() }));
+
+        let mut rollback = Folder(&[("/app/a", 1, 1), ("/app/a", 2, 2)]).plan(None);
+        rollback.keep_created(doubt);
+        assert_eq!(rollback.kept, None);
+    }
 }
