@@ -95,7 +95,7 @@ impl Clients {
     async fn find_cluster(&self, kind: Kind) -> Result<Option<Home>, CallError> {
         let mut identity = Home::find(&self.cluster).await;
         // AWS does not respond to that call, but neither does a cluster during an outage. So ask again once the server is up.
-        if matches!(identity, Err(CallError::NoResponse(_))) {
+        if matches!(identity, Err(CallError::NoAnswer(_))) {
             check_responds(&self.other, kind).await?;
             identity = Home::find(&self.cluster).await;
         }
@@ -106,7 +106,7 @@ impl Clients {
 
         match (Destination::connect(&self.cluster).await, &cause) {
             (Ok(destination), _) if destination.cluster_id.is_none() => Ok(None),
-            (Err(CallError::NoResponse(_)), CallError::NoResponse(_)) => Ok(None),
+            (Err(CallError::NoAnswer(_)), CallError::NoAnswer(_)) => Ok(None),
             _ => Err(cause),
         }
     }
@@ -118,8 +118,8 @@ async fn check_responds(server: &Server, kind: Kind) -> Result<(), CallError> {
         Kind::Parameter => ("ssm", "DescribeParameters"),
         Kind::Secret => ("secretsmanager", "ListSecrets"),
     };
-    match server.call(Request::new(service, operation, &json!({"MaxResults": 1}))).await {
-        Ok(_) | Err(CallError::Rejected { .. }) => Ok(()),
+    match server.send(Request::new(service, operation, &json!({"MaxResults": 1}))).await {
+        Ok(_) | Err(CallError::Refused { .. }) => Ok(()),
         Err(cause) => Err(cause),
     }
 }

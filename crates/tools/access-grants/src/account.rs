@@ -16,7 +16,7 @@ pub struct Account {
 impl Account {
     /// Asks who the caller is.
     pub async fn of(api: Arc<dyn Api>) -> Result<Self> {
-        let identity = api.call(Request::new("sts", "GetCallerIdentity", &json!({}))).await?;
+        let identity = api.send(Request::new("sts", "GetCallerIdentity", &json!({}))).await?;
         let partition = text(&identity["Arn"]).split(':').nth(1).context("the caller has no ARN")?.to_owned();
         Ok(Self { api, partition, id: text(&identity["Account"]).to_owned() })
     }
@@ -36,7 +36,7 @@ impl Account {
     }
 
     pub(crate) async fn call(&self, service: &str, operation: &str, request: &Value) -> Result<Value, CallError> {
-        self.api.call(Request::new(service, operation, request)).await
+        self.api.send(Request::new(service, operation, request)).await
     }
 
     pub(crate) fn arn(&self, service: &str, resource: &str) -> String {

@@ -97,7 +97,7 @@ impl From<CallError> for NoPlan {
             return Self::Impossible("this server cannot plan access. Upgrade the cluster".to_owned());
         }
         let is_denied = error.is("AccessDenied");
-        let (CallError::Rejected { message, .. } | CallError::NoResponse(message)) = error;
+        let (CallError::Refused { message, .. } | CallError::NoAnswer(message)) = error;
         if is_denied { Self::Impossible(message) } else { Self::Failed(message) }
     }
 }

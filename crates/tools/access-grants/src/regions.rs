@@ -26,7 +26,7 @@ impl OtherRegion {
 
 /// Waits a few seconds for the Regions to get the changes of the caller's account.
 pub async fn ask_other_regions(api: &dyn Api) -> Result<Vec<OtherRegion>, CallError> {
-    let response = api.call(Request::new("lockstep", "ListIdentityRegions", &json!({}))).await?;
+    let response = api.send(Request::new("lockstep", "ListIdentityRegions", &json!({}))).await?;
     let read = |entry: &Value| OtherRegion {
         region: entry["Region"].as_str().unwrap_or_default().to_owned(),
         doubt: entry["Doubt"].as_str().map(str::to_owned),

@@ -2,7 +2,6 @@
 
 use crate::{CallError, Client};
 use http::{HeaderMap, HeaderValue};
-use outbound::sha256_hex;
 use serde_json::Value;
 use tonic::Status;
 use tonic::metadata::MetadataMap;
@@ -24,17 +23,21 @@ pub struct Condition {
 impl Condition {
     /// The current version is this one: a parameter's number, or the id of a secret's `AWSCURRENT`.
     pub fn version(version: &str) -> Self {
-        Self { token: version.to_owned() }
+        Self::of(&api::Condition::Version(version.to_owned()))
     }
 
     /// The current policy is this document, exactly as it was read. IAM's documents must be URL-decoded first.
     pub fn policy(document: &str) -> Self {
-        Self { token: format!("sha256:{}", sha256_hex(document.as_bytes())) }
+        Self::of(&api::Condition::Policy(document.to_owned()))
     }
 
     /// There is no value or policy yet.
     pub fn absent() -> Self {
-        Self { token: "none".to_owned() }
+        Self::of(&api::Condition::Absent)
+    }
+
+    pub(crate) fn of(condition: &api::Condition) -> Self {
+        Self { token: condition.token() }
     }
 
     /// Returns a request for a service of [`Client`] that takes effect only if this condition holds. Otherwise the call fails with

@@ -11,7 +11,8 @@ use crate::provider::Doubt;
 use crate::retry::random_up_to;
 use crate::signature::{Scope, Signing};
 use crate::transport::Shared;
-use crate::{Client, Credentials, tls};
+use crate::{Client, Condition, Credentials, tls};
+use api::CallError;
 use bytes::Bytes;
 use http::{HeaderValue, Request, StatusCode, header};
 use http_body_util::{BodyExt as _, Full, Limited};
@@ -22,30 +23,6 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 use tonic::body::Body;
 use tower::{Service as _, ServiceExt as _};
-
-/// The error of [`Client::call`].
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum CallError {
-    /// An error of AWS's API.
-    #[error("{code}: {message}")]
-    Refused {
-        /// AWS's error code, such as `ResourceNotFoundException`.
-        code: String,
-        /// AWS's error text. It may be empty.
-        message: String,
-    },
-    /// No node responded, or every node failed. The call may have taken effect.
-    #[error("{0}")]
-    NoAnswer(String),
-}
-
-impl CallError {
-    /// True for an error with this code, with or without `Exception` at its end.
-    pub fn is(&self, code: &str) -> bool {
-        let plain = |code: &str| code.trim_end_matches("Exception").to_owned();
-        matches!(self, Self::Refused { code: found, .. } if plain(found) == plain(code))
-    }
-}
 
 /// One call, ready to be sent to any node.
 struct Outgoing<'a> {
@@ -104,6 +81,23 @@ impl Client {
         }
         let result = response.pointer(&format!("/{operation}Response/{operation}Result"));
         Ok(result.cloned().unwrap_or_default())
+    }
+}
+
+// The trait is for Lockstep's own tools, and not a part of the released API.
+#[doc(hidden)]
+#[async_trait::async_trait]
+impl api::Api for Client {
+    async fn send(&self, request: api::Request<'_>) -> Result<Value, CallError> {
+        let api::Request { service, operation, body, condition } = request;
+        match condition {
+            Some(condition) => self.call_if(service, operation, body, &Condition::of(condition)).await,
+            None => self.call(service, operation, body).await,
+        }
+    }
+
+    fn region(&self) -> &str {
+        Client::region(self)
     }
 }
 
@@ -166,7 +160,7 @@ impl Shared {
 
         let mut members = read(status, &body)?;
         if let Some(loss) = audit_loss {
-            members["AuditLoss"] = String::from_utf8_lossy(loss.as_bytes()).into();
+            api::audit_loss::attach(&mut members, &String::from_utf8_lossy(loss.as_bytes()));
         }
         Ok(members)
     }
@@ -307,7 +301,5 @@ mod tests {
             let status = StatusCode::from_u16(status).expect("a status");
             assert_eq!(read(status, body.as_bytes()), expected, "{status} {body}");
         }
-        let missing = CallError::Refused { code: "NotFoundException".to_owned(), message: String::new() };
-        assert!(missing.is("NotFound") && missing.is("NotFoundException") && !missing.is("Throttling"));
     }
 }

@@ -45,13 +45,13 @@ mod tls;
 mod transport;
 mod watch;
 
+pub use api::CallError;
 pub use aws::AwsClient;
 pub use certificate::{CertificateError, ClientCertificate};
 pub use client::{Builder, Client, ConfigError};
 pub use condition::Condition;
 pub use environment::{Environment, EnvironmentError};
 pub use follow::Follow;
-pub use json::CallError;
 pub use one_view::{Consistency, ValueRead, ValuesRead};
 pub use pages::Pages;
 pub use provider::{CredentialProvider, CredentialsError, Session};

@@ -95,6 +95,6 @@ pub fn abridged(items: &[String], separator: &str) -> String {
 }
 
 fn stopped(stored: usize, total: usize, cause: &CallError) -> String {
-    let doubt = if matches!(cause, CallError::NoResponse(_)) { " More may have taken effect." } else { "" };
+    let doubt = if matches!(cause, CallError::NoAnswer(_)) { " More may have taken effect." } else { "" };
     format!("Stopped after {stored} of {total} writes.{doubt} Once the cause is fixed, a second run makes the others.")
 }

@@ -20,7 +20,7 @@ impl<F: Fn(Request<'_>) -> Result<Value, CallError>> Mock<F> {
 
 #[async_trait]
 impl<F: Fn(Request<'_>) -> Result<Value, CallError> + Send + Sync> Api for Mock<F> {
-    async fn call(&self, request: Request<'_>) -> Result<Value, CallError> {
+    async fn send(&self, request: Request<'_>) -> Result<Value, CallError> {
         self.calls.lock().expect("no test panics here").push((request.operation.to_owned(), request.body.clone()));
         (self.respond)(request)
     }
@@ -31,5 +31,5 @@ impl<F: Fn(Request<'_>) -> Result<Value, CallError> + Send + Sync> Api for Mock<
 }
 
 pub fn rejected(code: &str, message: &str) -> CallError {
-    CallError::Rejected { code: code.to_owned(), message: message.to_owned() }
+    CallError::Refused { code: code.to_owned(), message: message.to_owned() }
 }

@@ -5,7 +5,6 @@
 //!
 //! This crate calls servers through [`Api`]. It prints nothing and reads no files, so the program and the node can both use it.
 
-mod api;
 mod describe;
 mod error;
 mod execute;
@@ -25,9 +24,12 @@ pub mod route;
 pub mod update;
 pub mod variable;
 
-pub use api::{Api, CallError, Condition, Progress, Request};
+pub use api::{Api, CallError, Condition, Request};
 pub use error::{Error, ReadError, abridged};
 pub use execute::{AfterFailure, Destination, Failure, Outcome, Report, Size};
 pub use note::{Fate, GuardName, Note};
 pub use record::{Record, Records};
 pub use resource::Kind;
+
+/// Is told how many more values are done.
+pub type Progress<'a> = &'a (dyn Fn(usize) + Send + Sync);

@@ -25,7 +25,7 @@ pub async fn notes(api: &dyn Api, plans: &[&Plan]) -> Vec<Note> {
         return Vec::new();
     }
 
-    let membership = match api.call(Request::new("lockstep", "DescribeAccount", &json!({}))).await {
+    let membership = match api.send(Request::new("lockstep", "DescribeAccount", &json!({}))).await {
         Ok(account) => {
             account["OrganizationId"].as_str().map_or(Membership::Outside, |id| Membership::Member(id.to_owned()))
         }

@@ -1,6 +1,5 @@
 //! What an import has left in each copy. With it, the next import can tell a change of the source from a change of the copy.
 
-use crate::api::sha256_hex;
 use crate::resource::{History, Resource};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -54,4 +53,9 @@ pub(crate) fn region_and_account(arn: Option<&str>) -> Option<String> {
 /// Returns half of a SHA-256, which keeps a large file of records small.
 pub(crate) fn digest(guard: &str) -> String {
     sha256_hex(guard)[..32].to_owned()
+}
+
+pub(crate) fn sha256_hex(text: &str) -> String {
+    let digest = aws_lc_rs::digest::digest(&aws_lc_rs::digest::SHA256, text.as_bytes());
+    digest.as_ref().iter().map(|byte| format!("{byte:02x}")).collect()
 }

@@ -138,7 +138,7 @@ impl Importer<'_> {
                 match plan {
                     Ok(plan) => own = plan,
                     Err(obstacle) => {
-                        self.is_stopped |= matches!(obstacle, Obstacle::Read(CallError::NoResponse(_)));
+                        self.is_stopped |= matches!(obstacle, Obstacle::Read(CallError::NoAnswer(_)));
                         entry.problems.push(explain(&own.name, &obstacle));
                     }
                 }
@@ -156,7 +156,7 @@ impl Importer<'_> {
             Outcome::Done => usize::MAX,
             Outcome::NotTried => 0,
             Outcome::Failed(failure) => {
-                self.is_stopped |= matches!(failure.cause, CallError::NoResponse(_));
+                self.is_stopped |= matches!(failure.cause, CallError::NoAnswer(_));
                 failure.written
             }
         };

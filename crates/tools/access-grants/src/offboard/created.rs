@@ -38,7 +38,7 @@ async fn access_key(account: &Account, id: &str, is_own: bool) -> Result<Finding
     let kind = Kind::CreatedAccessKey;
     // The key is found by its id, because its user may have been renamed.
     match account.iam("GetAccessKeyLastUsed", json!({"AccessKeyId": id})).await {
-        Err(CallError::Rejected { message, .. }) if message == NO_SUCH_KEY => {}
+        Err(CallError::Refused { message, .. }) if message == NO_SUCH_KEY => {}
         response => {
             let last_use = response?;
             let user = text(&last_use["UserName"]);

@@ -21,7 +21,7 @@ pub fn from_history(name: &str, response: Response) -> Described {
     listed.sort_by_key(|version| version["Version"].as_u64());
     let Some(newest) = listed.last() else { return Ok(None) };
 
-    let invalid = || CallError::Rejected {
+    let invalid = || CallError::Refused {
         code: "SerializationException".to_owned(),
         message: "A version in the response of GetParameterHistory is invalid.".to_owned(),
     };

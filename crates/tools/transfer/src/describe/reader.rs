@@ -97,7 +97,7 @@ pub async fn all_pages(api: &dyn Api, service: &str, operation: &str, mut reques
     request["MaxResults"] = PAGE_ENTRIES.into();
     let mut all = Value::Null;
     for _ in 0..PAGES_MAX {
-        let Value::Object(mut page) = api.call(Request::new(service, operation, &request)).await? else { break };
+        let Value::Object(mut page) = api.send(Request::new(service, operation, &request)).await? else { break };
         let token = page.remove("NextToken");
         for (name, member) in page {
             match (&mut all[&name], member) {
@@ -110,7 +110,7 @@ pub async fn all_pages(api: &dyn Api, service: &str, operation: &str, mut reques
             _ => return Ok(all),
         }
     }
-    Err(CallError::NoResponse(format!("{operation} has not returned its last page")))
+    Err(CallError::NoAnswer(format!("{operation} has not returned its last page")))
 }
 
 /// Returns a member that is a string, unless it is empty.
@@ -136,17 +136,15 @@ async fn single(api: &dyn Api, read: &Read) -> Response {
     match read.operation {
         "GetParameterHistory" => all_pages(api, "ssm", read.operation, request.clone()).await,
         "GetParameterPolicies" => all_pages(api, "ssm", "GetResourcePolicies", request.clone()).await,
-        "ListTagsForResource" => api.call(Request::new("ssm", read.operation, request)).await,
+        "ListTagsForResource" => api.send(Request::new("ssm", read.operation, request)).await,
         "ListSecretVersionIds" => all_pages(api, "secretsmanager", read.operation, request.clone()).await,
-        "GetSecretPolicy" => api.call(Request::new("secretsmanager", "GetResourcePolicy", request)).await,
-        "DescribeSecret" | "GetSecretValue" => api.call(Request::new("secretsmanager", read.operation, request)).await,
+        "GetSecretPolicy" => api.send(Request::new("secretsmanager", "GetResourcePolicy", request)).await,
+        "DescribeSecret" | "GetSecretValue" => api.send(Request::new("secretsmanager", read.operation, request)).await,
         other => unreachable!("no value is described by {other}"),
     }
 }
 
 fn outage(responses: &[Response]) -> Option<CallError> {
     let mut recent = responses.iter().rev().take(CALLS_MAX);
-    recent
-        .find_map(|response| response.as_ref().err().filter(|error| matches!(error, CallError::NoResponse(_))))
-        .cloned()
+    recent.find_map(|response| response.as_ref().err().filter(|error| matches!(error, CallError::NoAnswer(_)))).cloned()
 }

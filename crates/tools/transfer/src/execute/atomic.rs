@@ -55,7 +55,7 @@ impl Destination<'_> {
 fn cause_of(rejection: Rejection) -> CallError {
     match rejection {
         Rejection::Unsupported => {
-            CallError::Rejected { code: "UnsupportedOperationException".to_owned(), message: UNSUPPORTED.to_owned() }
+            CallError::Refused { code: "UnsupportedOperationException".to_owned(), message: UNSUPPORTED.to_owned() }
         }
         Rejection::TooLarge(cause)
         | Rejection::Write(_, cause)

@@ -95,13 +95,13 @@ pub(super) async fn send(api: &dyn Api, writes: &[&Write], is_dry: bool) -> Resu
     let mut body = json!({"DryRun": is_dry});
     body["Writes"] = items.into();
 
-    let mut response = match api.call(Request::new("lockstep", "WriteValues", &body)).await {
+    let mut response = match api.send(Request::new("lockstep", "WriteValues", &body)).await {
         Ok(response) => response,
         Err(error) => return Err(classify(error, writes.len())),
     };
     match response["Results"].take() {
         Value::Array(results) if results.len() == writes.len() => Ok(results),
-        _ => Err(Rejection::Other(CallError::NoResponse("the response of WriteValues lacks a result".to_owned()))),
+        _ => Err(Rejection::Other(CallError::NoAnswer("the response of WriteValues lacks a result".to_owned()))),
     }
 }
 
@@ -109,7 +109,7 @@ pub(super) async fn send(api: &dyn Api, writes: &[&Write], is_dry: bool) -> Resu
 pub(super) fn first_failure(writes: &[&Write], results: &[Value]) -> Option<Failure> {
     let (write, result) = writes.iter().zip(results).find(|(_, result)| result["Error"].is_object())?;
     let text = |member: &str| result["Error"][member].as_str().unwrap_or_default().to_owned();
-    let cause = CallError::Rejected { code: text("Code"), message: text("Message") };
+    let cause = CallError::Refused { code: text("Code"), message: text("Message") };
     Some(Failure { operation: write.operation(), cause, written: 0 })
 }
 
@@ -119,12 +119,12 @@ pub(super) fn needs_single_call(cause: &CallError) -> bool {
 }
 
 fn classify(error: CallError, writes: usize) -> Rejection {
-    if let CallError::Rejected { code, message } = &error
+    if let CallError::Refused { code, message } = &error
         && let Some((number, rest)) = message.strip_prefix("Write ").and_then(|rest| rest.split_once(", "))
         && let Some((_operation, message)) = rest.split_once(':')
         && let Some(number) = number.parse::<usize>().ok().filter(|number| (1..=writes).contains(number))
     {
-        let cause = CallError::Rejected { code: code.clone(), message: message.trim_start().to_owned() };
+        let cause = CallError::Refused { code: code.clone(), message: message.trim_start().to_owned() };
         return Rejection::Write(number - 1, cause);
     }
 

@@ -23,12 +23,12 @@ impl<'a> Destination<'a> {
     /// # Errors
     /// If the server does not respond, or rejects the call for a reason that passes.
     pub async fn connect(api: &'a dyn Api) -> Result<Self, CallError> {
-        let response = match api.call(Request::new("lockstep", "WriteValues", &json!({"DryRun": true}))).await {
+        let response = match api.send(Request::new("lockstep", "WriteValues", &json!({"DryRun": true}))).await {
             Ok(response) => response,
-            Err(error @ CallError::NoResponse(_)) => return Err(error),
+            Err(error @ CallError::NoAnswer(_)) => return Err(error),
             Err(error) if error.is("Throttling") || error.is("ExpiredToken") => return Err(error),
             // Servers reject an unknown operation with various codes.
-            Err(CallError::Rejected { .. }) => Value::Null,
+            Err(CallError::Refused { .. }) => Value::Null,
         };
         let cluster_id = response["ClusterId"].as_str().map(str::to_owned);
         Ok(Self { api, has_batches: AtomicBool::new(response["Results"].is_array()), cluster_id })

@@ -145,7 +145,7 @@ impl<'a> Run<'a> {
             }
             Err(failure) => {
                 // After an outage, each of the remaining calls would wait for its own timeout.
-                let is_outage = matches!(failure.cause, CallError::NoResponse(_));
+                let is_outage = matches!(failure.cause, CallError::NoAnswer(_));
                 self.is_stopped |= is_outage || self.after_failure == AfterFailure::Stop;
                 Outcome::Failed(failure)
             }

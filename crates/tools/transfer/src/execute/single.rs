@@ -77,8 +77,8 @@ fn resolve(writes: &mut [Write], responses: &[Value]) -> Result<(), CallError> {
 /// Makes a single call. `is_first` is true if the plan has not written a version yet.
 async fn call(api: &dyn Api, plan: &Plan, write: &Write, is_first: bool) -> Result<Value, CallError> {
     let request = Request::new(plan.kind.service(), write.operation(), &write.body);
-    let Some(condition) = &write.condition else { return api.call(request).await };
-    match api.call(Request { condition: Some(condition), ..request }).await {
+    let Some(condition) = &write.condition else { return api.send(request).await };
+    match api.send(Request { condition: Some(condition), ..request }).await {
         Err(error) if error.is("UnsupportedCondition") => {}
         response => return response,
     }
@@ -87,7 +87,7 @@ async fn call(api: &dyn Api, plan: &Plan, write: &Write, is_first: bool) -> Resu
     if is_first && write.parts.contains(&"version") && is_outdated(api, plan, condition).await? {
         return Err(rejected("PreconditionFailedException", "The current version has changed."));
     }
-    api.call(request).await
+    api.send(request).await
 }
 
 /// A caller who may not read the current version goes without the check.
@@ -96,7 +96,7 @@ async fn is_outdated(api: &dyn Api, plan: &Plan, condition: &Condition) -> Resul
         Kind::Parameter => ("GetParameter", json!({"Name": plan.name}), "/Parameter/Version"),
         Kind::Secret => ("GetSecretValue", json!({"SecretId": plan.name}), "/VersionId"),
     };
-    let current = match api.call(Request::new(plan.kind.service(), operation, &body)).await {
+    let current = match api.send(Request::new(plan.kind.service(), operation, &body)).await {
         Ok(response) => match response.pointer(version) {
             Some(Value::String(id)) => Condition::Version(id.clone()),
             Some(number) => Condition::Version(number.to_string()),
@@ -110,5 +110,5 @@ async fn is_outdated(api: &dyn Api, plan: &Plan, condition: &Condition) -> Resul
 }
 
 fn rejected(code: &str, message: &str) -> CallError {
-    CallError::Rejected { code: code.to_owned(), message: message.to_owned() }
+    CallError::Refused { code: code.to_owned(), message: message.to_owned() }
 }

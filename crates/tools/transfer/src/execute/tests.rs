@@ -102,7 +102,7 @@ fn a_batch_that_takes_too_long_is_halved() {
 #[test]
 fn a_batch_without_a_response_is_not_done() {
     let silent = |request: Request<'_>| match request.body.get("Writes") {
-        Some(_) => Err(CallError::NoResponse(String::new())),
+        Some(_) => Err(CallError::NoAnswer(String::new())),
         None => node(request),
     };
     let (report, calls) = run(silent, &[plan("a", 1000), plan("b", 1)], AfterFailure::Continue);

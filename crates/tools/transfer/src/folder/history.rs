@@ -5,9 +5,9 @@
 
 use super::Error;
 use super::listing::{self, Listing, Snapshot, Stamp, missing};
-use crate::api::sha256_hex;
 use crate::place::Place;
 use crate::place::view::Read;
+use crate::record::sha256_hex;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 

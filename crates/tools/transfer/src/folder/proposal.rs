@@ -2,9 +2,9 @@
 
 use super::Error;
 use super::listing::{self, Listing};
-use crate::api::sha256_hex;
 use crate::limits::STANDARD_BYTES_MAX;
 use crate::place::Place;
+use crate::record::sha256_hex;
 use crate::{CallError, Condition, Request};
 use proto::values::WRITES_MAX;
 use serde_json::{Value, json};
@@ -104,7 +104,7 @@ impl Proposal {
         let mut failures = Vec::new();
         for (step, result) in self.steps.iter().zip(&results).filter(|(_, result)| result["Error"].is_object()) {
             let text = |member: &str| result["Error"][member].as_str().unwrap_or_default().to_owned();
-            failures.push((step, CallError::Rejected { code: text("Code"), message: text("Message") }));
+            failures.push((step, CallError::Refused { code: text("Code"), message: text("Message") }));
         }
         Ok(failures)
     }
@@ -151,10 +151,10 @@ impl Proposal {
     async fn send(&self, place: &Place<'_>, is_dry: bool) -> Result<Vec<Value>, CallError> {
         let writes: Vec<Value> = self.steps.iter().map(|step| self.write(step)).collect();
         let body = json!({"Writes": writes, "DryRun": is_dry});
-        let mut response = place.api.call(Request::new("lockstep", "WriteValues", &body)).await?;
+        let mut response = place.api.send(Request::new("lockstep", "WriteValues", &body)).await?;
         match response["Results"].take() {
             Value::Array(results) if results.len() == self.steps.len() => Ok(results),
-            _ => Err(CallError::NoResponse("the response of WriteValues lacks a result".to_owned())),
+            _ => Err(CallError::NoAnswer("the response of WriteValues lacks a result".to_owned())),
         }
     }
 
@@ -180,7 +180,7 @@ impl Proposal {
 
     /// Says that nothing was written only after an error that proves it.
     fn failed_commit(&self, error: CallError) -> Error {
-        if let CallError::Rejected { message, .. } = &error
+        if let CallError::Refused { message, .. } = &error
             && let Some((number, _)) = message.strip_prefix("Write ").and_then(|rest| rest.split_once(", "))
             && let Some(step) = number.parse::<usize>().ok().and_then(|number| self.steps.get(number.checked_sub(1)?))
         {
@@ -234,11 +234,11 @@ mod tests {
     fn a_commit_without_a_final_error_is_unconfirmed() {
         let proposal = deletion_of_one();
         let failed = |code: &str, message: &str| {
-            proposal.failed_commit(CallError::Rejected { code: code.to_owned(), message: message.to_owned() })
+            proposal.failed_commit(CallError::Refused { code: code.to_owned(), message: message.to_owned() })
         };
         assert!(matches!(failed("PreconditionFailedException", "Write 1, DeleteParameter: no"), Error::Conflict(_)));
         assert!(matches!(failed("TooManyUpdates", ""), Error::Rejected { .. }));
         assert!(matches!(failed("ServiceUnavailable", ""), Error::Unconfirmed(_)));
-        assert!(matches!(proposal.failed_commit(CallError::NoResponse(String::new())), Error::Unconfirmed(_)));
+        assert!(matches!(proposal.failed_commit(CallError::NoAnswer(String::new())), Error::Unconfirmed(_)));
     }
 }

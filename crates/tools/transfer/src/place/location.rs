@@ -136,7 +136,7 @@ impl<'a> Place<'a> {
     }
 
     pub(crate) async fn call(&self, service: &str, operation: &str, body: &Value) -> Result<Value, CallError> {
-        self.api.call(Request::new(service, operation, body)).await
+        self.api.send(Request::new(service, operation, body)).await
     }
 }
 

@@ -70,11 +70,11 @@ pub(crate) async fn read(api: &dyn Api, reads: &[Read]) -> Result<Results, NoVie
     let request = json_reads::request(reads.iter().map(|read| (read.operation, &read.request)));
     let request = request.ok_or(NoView::Fallback(Consistency::TooLarge))?;
 
-    let error = match api.call(Request::new("lockstep", "GetValues", &request)).await {
+    let error = match api.send(Request::new("lockstep", "GetValues", &request)).await {
         Ok(response) => return Ok(results_of(reads, response)?),
         Err(error) => error,
     };
-    let CallError::Rejected { code, .. } = &error else { return Err(error.into()) };
+    let CallError::Refused { code, .. } = &error else { return Err(error.into()) };
     Err(match Rejection::of(code) {
         Rejection::TooLarge => NoView::Fallback(Consistency::TooLarge),
         Rejection::Transient => error.into(),
@@ -84,7 +84,7 @@ pub(crate) async fn read(api: &dyn Api, reads: &[Read]) -> Result<Results, NoVie
 
 fn results_of(reads: &[Read], response: Value) -> Result<Results, ReadError> {
     let operations = reads.iter().map(|read| read.operation);
-    json_reads::results(operations, response, |code, message| CallError::Rejected { code, message })
+    json_reads::results(operations, response, |code, message| CallError::Refused { code, message })
         .ok_or_else(|| ReadError::Invalid("the response of GetValues lacks a result".to_owned()))
 }
 
@@ -106,7 +106,7 @@ mod tests {
 
     #[async_trait::async_trait]
     impl Api for Growing {
-        async fn call(&self, request: Request<'_>) -> Result<Value, CallError> {
+        async fn send(&self, request: Request<'_>) -> Result<Value, CallError> {
             let count = 1 + self.calls.fetch_add(1, Ordering::Relaxed).min(self.changes);
             let listed: Vec<Value> = (0..count).map(|number| json!({"Name": format!("app/{number}")})).collect();
             let respond = |operation: &str| match operation {
@@ -117,7 +117,7 @@ mod tests {
                 return Ok(respond(request.operation));
             }
             if let Some(code) = self.rejection {
-                return Err(CallError::Rejected { code: code.to_owned(), message: String::new() });
+                return Err(CallError::Refused { code: code.to_owned(), message: String::new() });
             }
 
             let reads = request.body["Reads"].as_array().unwrap();

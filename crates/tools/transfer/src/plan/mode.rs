@@ -42,7 +42,7 @@ impl Home {
     /// # Errors
     /// That of GetCallerIdentity.
     pub async fn find(api: &dyn Api) -> Result<Self, CallError> {
-        let identity = api.call(Request::new("sts", "GetCallerIdentity", &json!({}))).await?;
+        let identity = api.send(Request::new("sts", "GetCallerIdentity", &json!({}))).await?;
         let partition = identity["Arn"].as_str().and_then(|arn| arn.split(':').nth(1)).unwrap_or("aws").to_owned();
         Ok(Self {
             partition,

@@ -43,7 +43,7 @@ impl Route<'_> {
         copy: Described,
         records: &Records,
     ) -> Result<Plan, Obstacle> {
-        let gone = || CallError::Rejected {
+        let gone = || CallError::Refused {
             code: "ResourceNotFoundException".to_owned(),
             message: "The source lists it, but does not return it.".to_owned(),
         };

@@ -29,7 +29,7 @@ impl Route<'_> {
         let (write, version) = match copy.kind {
             Kind::Parameter => {
                 let request = json!({"ResourceType": "Parameter", "ResourceId": name});
-                let response = self.to.call(Request::new("ssm", "ListTagsForResource", &request)).await?;
+                let response = self.to.send(Request::new("ssm", "ListTagsForResource", &request)).await?;
                 if !is_marked(&tags(&response["TagList"])) {
                     return Ok(Deletion::NotOurs);
                 }
@@ -42,14 +42,14 @@ impl Route<'_> {
             Kind::Secret => {
                 let request = json!({"SecretId": name});
                 let describe = Request::new("secretsmanager", "DescribeSecret", &request);
-                let described = secret::from_description(name, self.to.call(describe).await)?;
+                let described = secret::from_description(name, self.to.send(describe).await)?;
                 let Some(own) = described.filter(|own| matches!(&own.tags, Guard::Known(tags) if is_marked(tags)))
                 else {
                     return Ok(Deletion::NotOurs);
                 };
 
                 // AWS's list of secrets lags behind.
-                let source = secret::from_description(name, self.from.call(describe).await).map_err(unconfirmed)?;
+                let source = secret::from_description(name, self.from.send(describe).await).map_err(unconfirmed)?;
                 if source.is_some_and(|source| !source.is_deleted) {
                     return Ok(Deletion::SourceExists);
                 }
@@ -64,7 +64,7 @@ impl Route<'_> {
     /// A list of several pages is not that of one moment, and the deletion of a parameter is final.
     async fn source_has_parameter(&self, name: &str) -> Result<bool, ReadError> {
         let request = json!({"Name": name, "MaxResults": 1});
-        match self.from.call(Request::new("ssm", "GetParameterHistory", &request)).await {
+        match self.from.send(Request::new("ssm", "GetParameterHistory", &request)).await {
             Ok(_) => Ok(true),
             // A permission that depends on a tag ends with its parameter.
             Err(error) if error.is("ParameterNotFound") || error.is("AccessDenied") => Ok(false),

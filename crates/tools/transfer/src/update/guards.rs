@@ -148,7 +148,7 @@ fn add_description(value: &mut Resource, response: Response) -> Result<(), CallE
 /// A guard whose read is rejected stays [`Guard::CannotSee`].
 fn unless_rejected(added: Result<(), CallError>) -> Result<(), CallError> {
     match added {
-        Err(CallError::Rejected { .. }) => Ok(()),
+        Err(CallError::Refused { .. }) => Ok(()),
         added => added,
     }
 }

@@ -1,6 +1,7 @@
 //! The calls that a node makes for the caller of a job, such as ImportValues. Each is authorized, limited and recorded as that caller's own.
 
 use crate::base::limits::{IMPORT_READ_BYTES_MAX, IMPORT_THROTTLED_PAUSE};
+use api::{Api, CallError, Condition, Request};
 use gateway::Gateway;
 use operation::{Call, Details, Fault, FaultKind, Precondition};
 use serde_json::Value;
@@ -8,7 +9,6 @@ use state_machine::{Attempt, Clock, RequestId, Unavailable};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio::time::Instant;
-use transfer::{Api, CallError, Request};
 
 const THROTTLING: &str = "ThrottlingException";
 
@@ -50,7 +50,7 @@ impl CallerApi {
 
     /// Returns the outer call's error for that of an inner one.
     pub(super) fn fault(&self, cause: &CallError, message: String) -> Fault {
-        let CallError::Rejected { code, .. } = cause else { return Fault { message, ..Unavailable::Unknown.into() } };
+        let CallError::Refused { code, .. } = cause else { return Fault { message, ..Unavailable::Unknown.into() } };
         match self.usage().kinds.get_key_value(code.as_str()) {
             // Clients would retry a throttled call, which starts over and ends at the same point.
             Some((&THROTTLING, _)) => Fault::new(FaultKind::Exhausted, "LimitExceededException", message),
@@ -107,12 +107,12 @@ impl CallerApi {
 
 #[async_trait::async_trait]
 impl Api for CallerApi {
-    async fn call(&self, request: Request<'_>) -> Result<Value, CallError> {
+    async fn send(&self, request: Request<'_>) -> Result<Value, CallError> {
         self.call_until_deadline(request).await.map_err(|Fault { code, message, kind }| {
             self.usage().kinds.insert(code, kind);
             match kind {
-                FaultKind::Unavailable | FaultKind::Internal => CallError::NoResponse(message),
-                _ => CallError::Rejected { code: code.to_owned(), message },
+                FaultKind::Unavailable | FaultKind::Internal => CallError::NoAnswer(message),
+                _ => CallError::Refused { code: code.to_owned(), message },
             }
         })
     }
@@ -122,11 +122,11 @@ impl Api for CallerApi {
     }
 }
 
-/// Returns a response as the client does, which adds `AuditLoss` from a header.
+/// Returns a response as the client does, which attaches the warning of lost records from a header.
 fn members_of(response: &[u8], details: &Details) -> Value {
     let mut members: Value = serde_json::from_slice(response).expect("a response is JSON");
     if let Some((_, loss)) = details.values().iter().find(|(name, _)| *name == Details::AUDIT_LOSS) {
-        members["AuditLoss"] = loss.as_str().into();
+        api::audit_loss::attach(&mut members, loss);
     }
     members
 }
@@ -141,7 +141,7 @@ fn too_large(operation: &str) -> Fault {
 fn inner_id(outer: RequestId, request: Request<'_>) -> RequestId {
     let mut body = request.body.clone();
     remove_request_tokens(&mut body);
-    let condition = request.condition.map(transfer::Condition::token);
+    let condition = request.condition.map(Condition::token);
     let input = serde_json::json!([outer.0, request.service, request.operation, condition, body]);
 
     let mut id = [0; 16];
