@@ -96,6 +96,16 @@ mod tests {
     }
 
     #[test]
+    fn a_type_that_client_exports_from_api_is_listed_as_its_own() {
+        let client = "client::E = api::E\nclient::f: fn() -> api::E\n";
+        let api =
+            "api::E: impl Clone for api::E {}\napi::g: fn() -> api::E\nexhaustive enum api::E {A}\nstruct api::Else\n";
+        let expected =
+            "client::E: impl Clone for client::E {}\nclient::f: fn() -> client::E\nexhaustive enum client::E {A}\n";
+        assert_eq!(listing::inline(client, api), expected);
+    }
+
+    #[test]
     fn only_incompatible_changes_are_reported() {
         let findings = compare(&api(0), &api(1)).join("\n");
         for (number, case) in COMPATIBLE.iter().chain(INCOMPATIBLE).enumerate() {

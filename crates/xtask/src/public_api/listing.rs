@@ -26,6 +26,27 @@ pub fn of(document: &Value) -> String {
     listing.lines.into_iter().map(|line| line + "\n").collect()
 }
 
+/// Returns the lines of `client`, with each type that it exports from `api` as if it defined that type. Programs see no difference.
+pub fn inline(client: &str, api: &str) -> String {
+    let mut lines: Vec<String> = client.lines().map(str::to_owned).collect();
+    for export in client.lines() {
+        let Some((path, source)) = export.split_once(" = ").filter(|(_, source)| source.starts_with("api::")) else {
+            continue;
+        };
+        lines.retain(|line| line != export);
+
+        // The first path of a line is its subject.
+        let is_of_type = |line: &&str| {
+            let subject = line.find("api::").and_then(|start| line[start..].strip_prefix(source));
+            subject.is_some_and(|rest| !rest.starts_with(char::is_alphanumeric))
+        };
+        lines.extend(api.lines().filter(is_of_type).map(str::to_owned));
+        lines.iter_mut().for_each(|line| *line = line.replace(source, path));
+    }
+    lines.sort();
+    lines.into_iter().map(|line| line + "\n").collect()
+}
+
 impl<'a> Listing<'a> {
     /// Null for a private item, and for one of another crate.
     fn item(&self, id: &Value) -> &'a Value {

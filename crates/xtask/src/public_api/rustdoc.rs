@@ -12,8 +12,6 @@ use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::path::Path;
 use std::process::Command;
 
-/// `client` exports all of `proto`.
-const CRATES: [&str; 2] = ["client", "proto"];
 /// The version of rustdoc's JSON in the pinned toolchain.
 const FORMAT_VERSION: u64 = 57;
 /// A cached listing is valid only for this code.
@@ -29,7 +27,10 @@ struct Workspace<'a> {
 pub fn api(messages: &[Value]) -> Result<String> {
     let metadata = output_of(plain_cargo("metadata")?.args(["--format-version=1", "--filter-platform=host-tuple"]))?;
     let workspace = Workspace { messages, metadata: serde_json::from_str(&metadata)? };
-    CRATES.iter().map(|name| workspace.api_of(name)).collect()
+
+    // `client` exports all of `proto`, and single types of `api`.
+    let client = listing::inline(&workspace.api_of("client")?, &workspace.api_of("api")?);
+    Ok(client + &workspace.api_of("proto")?)
 }
 
 /// Returns the command that prints a crate as JSON.
@@ -91,7 +92,7 @@ impl Workspace<'_> {
         Ok(rustdoc)
     }
 
-    /// Returns the metadata of one of [`CRATES`], which is compiled once.
+    /// Returns the metadata of a listed crate, which is compiled once.
     fn library<'a>(&'a self, id: &'a Value) -> Result<&'a str> {
         self.libraries(id).next().with_context(|| format!("the build lacks {id}"))
     }
