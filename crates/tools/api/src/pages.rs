@@ -5,6 +5,9 @@ use proto::Operation;
 use proto::iam::v1 as iam;
 use proto::model::Paged;
 
+/// Pages that [`Pages::all`] requests. It stops a server that never returns a last page.
+const PAGES_MAX: usize = 20_000;
+
 /// Returns the pages of a list, beginning with the response to `request`.
 pub fn pages<R: List<Protocol>, Protocol>(api: &dyn Api, request: R) -> Pages<'_, R> {
     Pages { api, request: Some(request), advance: R::advance, audit_loss: None }
@@ -41,10 +44,13 @@ impl<R: Operation> Pages<'_, R> {
     /// [`CallError`]
     pub async fn all<T>(mut self, items_of: fn(R::Output) -> Vec<T>) -> Result<Vec<T>, CallError> {
         let mut items = Vec::new();
-        while let Some(page) = self.next().await? {
-            items.extend(items_of(page));
+        for _ in 0..PAGES_MAX {
+            items.extend(self.next().await?.into_iter().flat_map(items_of));
+            if self.is_done() {
+                return Ok(items);
+            }
         }
-        Ok(items)
+        Err(CallError::NoAnswer(format!("{} has not returned its last page", R::NAME)))
     }
 
     /// True once the last page was returned.

@@ -108,6 +108,13 @@ fn pages_follow_the_token_of_each_service() {
 }
 
 #[test]
+fn a_list_without_an_end_is_an_error() {
+    let server = Mock::new(vec![Ok(json!({"NextMarker": "m"})); 20_000]);
+    let keys = run(pages(&server, kms::ListKeysRequest::default()).all(|page| page.keys));
+    assert_eq!(keys.unwrap_err().to_string(), "ListKeys has not returned its last page");
+}
+
+#[test]
 fn a_failed_page_is_requested_again() {
     let server = Mock::new([Ok(json!({"NextToken": "t"})), Ok(json!({"SecretList": 1})), Ok(json!({}))]);
     let mut pages = pages(&server, secrets::ListSecretsRequest::default());

@@ -1,7 +1,7 @@
 //! The errors of a job on a place. None of them quotes a value.
 
-use crate::CallError;
 use crate::limits::REPORTED_MAX;
+use api::CallError;
 
 /// Why a job has failed.
 #[derive(Debug, thiserror::Error)]

@@ -1,6 +1,6 @@
 //! A mock server for the unit tests of this crate.
 
-use crate::{Api, CallError, Request};
+use api::{Api, CallError, Request};
 use async_trait::async_trait;
 use serde_json::Value;
 use std::sync::Mutex;
@@ -28,8 +28,4 @@ impl<F: Fn(Request<'_>) -> Result<Value, CallError> + Send + Sync> Api for Mock<
     fn region(&self) -> &'static str {
         "us-east-1"
     }
-}
-
-pub fn rejected(code: &str, message: &str) -> CallError {
-    CallError::Refused { code: code.to_owned(), message: message.to_owned() }
 }

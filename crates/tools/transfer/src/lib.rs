@@ -3,7 +3,7 @@
 //! A source only reads, and describes each value as a [`resource::Resource`]: `update` has files and other places, and `route` has AWS
 //! and Vault. [`plan::plan`] turns a source and its copy into writes, and a [`Destination`] sends them.
 //!
-//! This crate calls servers through [`Api`]. It prints nothing and reads no files, so the program and the node can both use it.
+//! This crate calls servers through [`api::Api`]. It prints nothing and reads no files, so the program and the node can both use it.
 
 mod describe;
 mod error;

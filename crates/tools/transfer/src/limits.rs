@@ -19,11 +19,11 @@ pub const STANDARD_BYTES_MAX: usize = 4_096;
 /// Longest value of an advanced parameter.
 pub const ADVANCED_CHARS_MAX: usize = 8_192;
 /// Parameters on a page of DescribeParameters.
-pub const DESCRIBED_MAX: usize = 50;
+pub const DESCRIBED_MAX: i32 = 50;
 /// Names in a call of GetParameters.
 pub const FETCHED_MAX: usize = 10;
 /// Secrets on a page of ListSecrets.
-pub const LISTED_SECRETS_MAX: usize = 100;
+pub const LISTED_SECRETS_MAX: i32 = 100;
 /// Concurrent writes, or reads of secrets. The client pauses a throttled call, so a job slows down to the account's rate.
 pub const CALLS_MAX: usize = 8;
 /// Calls of GetValues for one place. The first only lists the names, and each later one is wasted if these have changed.
@@ -33,8 +33,6 @@ pub const REPORTED_MAX: usize = 20;
 /// Tags of a parameter or a secret.
 pub const TAGS_MAX: usize = 50;
 /// Entries of one page: the most that every list allows. AWS limits the rate of calls.
-pub const PAGE_ENTRIES: usize = 50;
-/// Pages of one list.
-pub const PAGES_MAX: usize = 20_000;
+pub const PAGE_ENTRIES: i32 = 50;
 /// Reads in a call of GetValues that need not be one view. A denied read counts ten times against the rate.
 pub const READS_PER_CALL: usize = 500;

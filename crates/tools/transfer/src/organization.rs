@@ -1,9 +1,11 @@
 //! Warns of a copied policy that names another organization than the destination's. AWS's usual Deny for everybody outside of
 //! the organization would lock even the root user out of the copy.
 
+use crate::Note;
 use crate::plan::Plan;
-use crate::{Api, Note, Request};
-use serde_json::{Value, json};
+use api::Api;
+use proto::cluster::v1::DescribeAccountRequest;
+use serde_json::Value;
 use std::collections::BTreeSet;
 
 /// The organization of the destination's account.
@@ -25,10 +27,8 @@ pub async fn notes(api: &dyn Api, plans: &[&Plan]) -> Vec<Note> {
         return Vec::new();
     }
 
-    let membership = match api.send(Request::new("lockstep", "DescribeAccount", &json!({}))).await {
-        Ok(account) => {
-            account["OrganizationId"].as_str().map_or(Membership::Outside, |id| Membership::Member(id.to_owned()))
-        }
+    let membership = match api::call(api, &DescribeAccountRequest::default()).await {
+        Ok(account) => account.organization_id.map_or(Membership::Outside, Membership::Member),
         Err(_) => Membership::Unknown,
     };
 
@@ -51,9 +51,7 @@ pub async fn notes(api: &dyn Api, plans: &[&Plan]) -> Vec<Note> {
 
 /// The organizations and paths of units in the policy that a plan writes.
 fn named_by(plan: &Plan) -> BTreeSet<String> {
-    let documents =
-        plan.writes.iter().filter_map(|write| write.body["ResourcePolicy"].as_str().or(write.body["Policy"].as_str()));
-    documents.flat_map(named_in).collect()
+    plan.writes.iter().filter_map(|write| write.request.policy()).flat_map(named_in).collect()
 }
 
 fn named_in(document: &str) -> Vec<String> {
@@ -90,6 +88,7 @@ fn items(value: &Value) -> &[Value] {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use serde_json::json;
 
     #[test]
     fn only_conditions_on_organizations_name_one() {

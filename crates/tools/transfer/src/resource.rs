@@ -3,6 +3,7 @@
 //! Sources and destinations are both described by it. The planner destructures it without `..`, so a new field does not compile until
 //! the planner says what happens to it.
 
+use proto::ssm::v1::{ParameterTier, ParameterType};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -26,14 +27,6 @@ impl Kind {
         match self {
             Self::Parameter => "parameter",
             Self::Secret => "secret",
-        }
-    }
-
-    /// The name of its service in signatures.
-    pub(crate) fn service(self) -> &'static str {
-        match self {
-            Self::Parameter => "ssm",
-            Self::Secret => "secretsmanager",
         }
     }
 }
@@ -171,6 +164,39 @@ pub enum Tier {
     Standard,
     /// It cannot become standard again.
     Advanced,
+}
+
+impl ValueType {
+    /// `None` for a type that is absent, or that this version does not know.
+    pub(crate) fn of(parameter_type: ParameterType) -> Option<Self> {
+        match parameter_type {
+            ParameterType::String => Some(Self::String),
+            ParameterType::StringList => Some(Self::StringList),
+            ParameterType::SecureString => Some(Self::SecureString),
+            ParameterType::Unspecified => None,
+        }
+    }
+
+    /// The server rejects the types that no parameter has.
+    pub(crate) fn in_request(self) -> ParameterType {
+        match self {
+            Self::String => ParameterType::String,
+            Self::StringList => ParameterType::StringList,
+            Self::SecureString => ParameterType::SecureString,
+            Self::Binary | Self::Json => ParameterType::Unspecified,
+        }
+    }
+}
+
+impl Tier {
+    /// `None` for a tier that is absent, or that this version does not know.
+    pub(crate) fn of(tier: ParameterTier) -> Option<Self> {
+        match tier {
+            ParameterTier::Standard => Some(Self::Standard),
+            ParameterTier::Advanced => Some(Self::Advanced),
+            ParameterTier::IntelligentTiering | ParameterTier::Unspecified => None,
+        }
+    }
 }
 
 impl Resource {

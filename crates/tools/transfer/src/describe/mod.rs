@@ -4,4 +4,4 @@ pub mod parameter;
 mod reader;
 pub mod secret;
 
-pub use reader::{Described, Reader, Response, all_pages, reserved_tags, tags, text};
+pub use reader::{Described, Reader, Response, non_empty, split_tags};

@@ -1,11 +1,12 @@
 //! Runs many reads with few calls: by GetValues, or as single calls where that is impossible.
 
-use crate::limits::{CALLS_MAX, PAGE_ENTRIES, PAGES_MAX, READS_PER_CALL};
+use crate::ReadError;
+use crate::limits::{CALLS_MAX, PAGE_ENTRIES, READS_PER_CALL};
 use crate::place::view::{self, NoView, Read};
 use crate::resource::{Resource, Tags};
-use crate::{Api, CallError, ReadError, Request};
+use api::{Api, CallError};
 use futures::future::join_all;
-use serde_json::Value;
+use proto::{Operation, secretsmanager::v1 as secrets, ssm::v1 as ssm};
 
 /// The prefix of the tags that only AWS sets.
 const RESERVED: &str = "aws:";
@@ -14,7 +15,39 @@ const RESERVED: &str = "aws:";
 pub type Described = Result<Option<Resource>, CallError>;
 
 /// The response of one read, with the items of all pages.
-pub type Response = Result<Value, CallError>;
+pub type Response<R> = Result<<R as Operation>::Output, CallError>;
+
+/// A read that describes a part of a value.
+pub trait Part: Read {
+    /// Returns by single calls what GetValues would.
+    fn read_singly(&self, api: &dyn Api) -> impl Future<Output = Response<Self>> + Send {
+        api::call(api, self)
+    }
+}
+
+impl Part for ssm::ListTagsForResourceRequest {}
+impl Part for secrets::DescribeSecretRequest {}
+impl Part for secrets::GetResourcePolicyRequest {}
+impl Part for secrets::GetSecretValueRequest {}
+
+macro_rules! paged_parts {
+    ($($request:ty => $items:ident,)+) => {
+        $(impl Part for $request {
+            async fn read_singly(&self, api: &dyn Api) -> Response<Self> {
+                let request = Self { max_results: Some(PAGE_ENTRIES), ..self.clone() };
+                let mut response = Self::Output::default();
+                response.$items = api::pages(api, request).all(|page| page.$items).await?;
+                Ok(response)
+            }
+        })+
+    };
+}
+
+paged_parts! {
+    ssm::GetParameterHistoryRequest => parameters,
+    ssm::GetResourcePoliciesRequest => policies,
+    secrets::ListSecretVersionIdsRequest => versions,
+}
 
 /// Reads from one server.
 #[derive(Clone, Copy)]
@@ -37,8 +70,8 @@ impl<'a> Reader<'a> {
     }
 
     /// Returns the response of each read, in their order.
-    pub async fn read(&self, reads: &[Read]) -> Vec<Response> {
-        let mut responses: Vec<Response> = Vec::new();
+    pub async fn read<R: Part>(&self, reads: &[R]) -> Vec<Response<R>> {
+        let mut responses: Vec<Response<R>> = Vec::new();
         for reads in reads.chunks(READS_PER_CALL) {
             if self.tries_get_values && outage(&responses).is_none() {
                 match view::read(self.api, reads).await {
@@ -58,7 +91,7 @@ impl<'a> Reader<'a> {
                 // After an outage, each of the remaining calls would wait for its own timeout.
                 match outage(&responses) {
                     Some(cause) => responses.extend(reads.iter().map(|_| Err(cause.clone()))),
-                    None => responses.extend(join_all(reads.iter().map(|read| single(self.api, read))).await),
+                    None => responses.extend(join_all(reads.iter().map(|read| read.read_singly(self.api))).await),
                 }
             }
         }
@@ -66,13 +99,13 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads one more part of the values for which `reads` has a read. An error of `add` replaces the value.
-    pub async fn extend(
+    pub async fn extend<R: Part>(
         &self,
         values: &mut [Described],
-        reads: Vec<Option<Read>>,
-        add: fn(&mut Resource, Response) -> Result<(), CallError>,
+        reads: Vec<Option<R>>,
+        add: fn(&mut Resource, Response<R>) -> Result<(), CallError>,
     ) {
-        let (indexes, reads): (Vec<usize>, Vec<Read>) =
+        let (indexes, reads): (Vec<usize>, Vec<R>) =
             reads.into_iter().enumerate().filter_map(|(index, read)| Some((index, read?))).unzip();
         let responses = self.read(&reads).await;
 
@@ -86,65 +119,32 @@ impl<'a> Reader<'a> {
     }
 
     /// Returns what `read` makes of each value that exists, for [`Self::extend`]. It also gets the value's index.
-    pub fn select(values: &[Described], read: impl Fn(usize, &Resource) -> Option<Read>) -> Vec<Option<Read>> {
+    pub fn select<R>(values: &[Described], read: impl Fn(usize, &Resource) -> Option<R>) -> Vec<Option<R>> {
         let existing = values.iter().map(|value| value.as_ref().ok().and_then(Option::as_ref));
         existing.enumerate().map(|(index, resource)| read(index, resource?)).collect()
     }
 }
 
-/// Returns a response with the items of all pages.
-pub async fn all_pages(api: &dyn Api, service: &str, operation: &str, mut request: Value) -> Response {
-    request["MaxResults"] = PAGE_ENTRIES.into();
-    let mut all = Value::Null;
-    for _ in 0..PAGES_MAX {
-        let Value::Object(mut page) = api.send(Request::new(service, operation, &request)).await? else { break };
-        let token = page.remove("NextToken");
-        for (name, member) in page {
-            match (&mut all[&name], member) {
-                (Value::Array(earlier), Value::Array(items)) => earlier.extend(items),
-                (absent, member) => *absent = member,
-            }
-        }
-        match token {
-            Some(Value::String(next)) if !next.is_empty() => request["NextToken"] = next.into(),
-            _ => return Ok(all),
+/// Treats an empty member as an absent one.
+pub fn non_empty(member: Option<String>) -> Option<String> {
+    member.filter(|text| !text.is_empty())
+}
+
+/// Returns the tags that a caller can set, and the keys of those that only AWS sets.
+pub fn split_tags(list: Vec<impl Into<(String, String)>>) -> (Tags, Vec<String>) {
+    let mut tags = Tags::new();
+    let mut reserved = Vec::new();
+    for (key, value) in list.into_iter().map(Into::into) {
+        if key.starts_with(RESERVED) {
+            reserved.push(key);
+        } else if !key.is_empty() {
+            tags.insert(key, value);
         }
     }
-    Err(CallError::NoAnswer(format!("{operation} has not returned its last page")))
+    (tags, reserved)
 }
 
-/// Returns a member that is a string, unless it is empty.
-pub fn text(value: &Value, member: &str) -> Option<String> {
-    value[member].as_str().filter(|text| !text.is_empty()).map(str::to_owned)
-}
-
-/// Reads a list of tags. AWS sets those that begin with `aws:` itself.
-pub fn tags(list: &Value) -> Tags {
-    let tags = list.as_array().into_iter().flatten();
-    let pairs = tags.filter_map(|tag| Some((text(tag, "Key")?, text(tag, "Value").unwrap_or_default())));
-    pairs.filter(|(key, _)| !key.starts_with(RESERVED)).collect()
-}
-
-/// Returns the keys that [`tags`] leaves out.
-pub fn reserved_tags(list: &Value) -> Vec<String> {
-    let keys = list.as_array().into_iter().flatten().filter_map(|tag| text(tag, "Key"));
-    keys.filter(|key| key.starts_with(RESERVED)).collect()
-}
-
-async fn single(api: &dyn Api, read: &Read) -> Response {
-    let request = &read.request;
-    match read.operation {
-        "GetParameterHistory" => all_pages(api, "ssm", read.operation, request.clone()).await,
-        "GetParameterPolicies" => all_pages(api, "ssm", "GetResourcePolicies", request.clone()).await,
-        "ListTagsForResource" => api.send(Request::new("ssm", read.operation, request)).await,
-        "ListSecretVersionIds" => all_pages(api, "secretsmanager", read.operation, request.clone()).await,
-        "GetSecretPolicy" => api.send(Request::new("secretsmanager", "GetResourcePolicy", request)).await,
-        "DescribeSecret" | "GetSecretValue" => api.send(Request::new("secretsmanager", read.operation, request)).await,
-        other => unreachable!("no value is described by {other}"),
-    }
-}
-
-fn outage(responses: &[Response]) -> Option<CallError> {
+fn outage<T>(responses: &[Result<T, CallError>]) -> Option<CallError> {
     let mut recent = responses.iter().rev().take(CALLS_MAX);
     recent.find_map(|response| response.as_ref().err().filter(|error| matches!(error, CallError::NoAnswer(_)))).cloned()
 }

@@ -1,67 +1,67 @@
 //! The reads that describe a secret. Each `read_` function has an `add_` function for its response.
 
-use super::{Described, Response, reserved_tags, tags, text};
-use crate::place::view::Read;
+use super::{Described, Response, non_empty, split_tags};
+use crate::Kind;
 use crate::resource::{CURRENT, Content, Guard, History, Policy, Resource, ValueType, Version, customer_key};
-use crate::{CallError, Kind};
-use serde::Deserialize as _;
-use serde_json::{Value, json};
+use api::CallError;
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use proto::Timestamp;
+use proto::secretsmanager::v1::{
+    DescribeSecretRequest, GetResourcePolicyRequest, GetSecretValueRequest, GetSecretValueResponse,
+    ListSecretVersionIdsRequest,
+};
 
-pub fn read_description(name: &str) -> Read {
-    Read { operation: "DescribeSecret", request: json!({"SecretId": name}) }
+pub fn read_description(name: &str) -> DescribeSecretRequest {
+    DescribeSecretRequest { secret_id: Some(name.to_owned()) }
 }
 
 /// Returns a secret with its guards other than the policy, and with its staged versions without their values.
-pub fn from_description(name: &str, response: Response) -> Described {
+pub fn from_description(name: &str, response: Response<DescribeSecretRequest>) -> Described {
     let described = match response {
         Err(error) if error.is("ResourceNotFound") => return Ok(None),
         response => response?,
     };
 
-    let staged = described["VersionIdsToStages"].as_object().into_iter().flatten();
-    let version = |(id, stages): (&String, &Value)| Version {
-        id: id.clone(),
-        labels: Vec::deserialize(stages).unwrap_or_default(),
-        ..Version::default()
-    };
-    let has_items = |member: &str| described[member].as_array().is_some_and(|items| !items.is_empty());
+    let staged = described.version_ids_to_stages.into_iter();
+    let (tags, reserved_tags) = split_tags(described.tags);
     Ok(Some(Resource {
         kind: Kind::Secret,
         name: name.to_owned(),
-        arn: text(&described, "ARN"),
+        arn: non_empty(described.arn),
         history: History::Staged,
-        versions: staged.map(version).collect(),
-        description: text(&described, "Description"),
+        versions: staged.map(|(id, stages)| Version { id, labels: stages.items, ..Version::default() }).collect(),
+        description: non_empty(described.description),
         parameter_policies: None,
-        key: Guard::Known(customer_key(text(&described, "KmsKeyId"))),
-        tags: Guard::Known(tags(&described["Tags"])),
-        reserved_tags: reserved_tags(&described["Tags"]),
+        key: Guard::Known(customer_key(described.kms_key_id)),
+        tags: Guard::Known(tags),
+        reserved_tags,
         policies: Guard::NotApplicable,
-        is_deleted: !described["DeletedDate"].is_null(),
-        is_replicated: has_items("ReplicationStatus") || has_items("CrossAccountReplicas"),
+        is_deleted: described.deleted_date.is_some(),
+        is_replicated: !described.replication_status.is_empty() || !described.cross_account_replicas.is_empty(),
     }))
 }
 
 /// `None` for a secret that is scheduled for deletion. Its policy cannot be read, and applies again when it is restored.
-pub fn read_policy(secret: &Resource) -> Option<Read> {
-    (!secret.is_deleted).then(|| Read { operation: "GetSecretPolicy", request: json!({"SecretId": secret.name}) })
+pub fn read_policy(secret: &Resource) -> Option<GetResourcePolicyRequest> {
+    (!secret.is_deleted).then(|| GetResourcePolicyRequest { secret_id: Some(secret.name.clone()), policy_name: None })
 }
 
-pub fn add_policy(secret: &mut Resource, response: Response) -> Result<(), CallError> {
-    let policy = text(&response?, "ResourcePolicy").map(|document| Policy { document, handle: None });
+pub fn add_policy(secret: &mut Resource, response: Response<GetResourcePolicyRequest>) -> Result<(), CallError> {
+    let policy = non_empty(response?.resource_policy).map(|document| Policy { document, handle: None });
     secret.policies = Guard::Known(policy.into_iter().collect());
     Ok(())
 }
 
-pub fn read_versions(secret: &Resource) -> Read {
-    Read { operation: "ListSecretVersionIds", request: json!({"SecretId": secret.name, "IncludeDeprecated": true}) }
+pub fn read_versions(secret: &Resource) -> ListSecretVersionIdsRequest {
+    let secret_id = Some(secret.name.clone());
+    ListSecretVersionIdsRequest { secret_id, include_deprecated: Some(true), ..Default::default() }
 }
 
 /// Adds the versions without a stage, and the dates of all.
-pub fn add_versions(secret: &mut Resource, response: Response) -> Result<(), CallError> {
-    for listed in response?["Versions"].as_array().into_iter().flatten() {
-        let Some(id) = text(listed, "VersionId") else { continue };
-        let created = listed["CreatedDate"].as_f64();
+pub fn add_versions(secret: &mut Resource, response: Response<ListSecretVersionIdsRequest>) -> Result<(), CallError> {
+    for listed in response?.versions {
+        let Some(id) = non_empty(listed.version_id) else { continue };
+        let created = listed.created_date.map(seconds);
         match secret.versions.iter_mut().find(|version| version.id == id) {
             Some(version) => version.created = created,
             None => secret.versions.push(Version { id, created, ..Version::default() }),
@@ -71,33 +71,36 @@ pub fn add_versions(secret: &mut Resource, response: Response) -> Result<(), Cal
 }
 
 /// Without an id, it reads the current version.
-pub fn read_value(name: &str, id: Option<&str>) -> Read {
-    let mut request = json!({"SecretId": name});
-    if let Some(id) = id {
-        request["VersionId"] = id.into();
-    }
-    Read { operation: "GetSecretValue", request }
+pub fn read_value(name: &str, id: Option<&str>) -> GetSecretValueRequest {
+    GetSecretValueRequest { secret_id: Some(name.to_owned()), version_id: id.map(str::to_owned), version_stage: None }
 }
 
 /// Adds the value of the current version. That may be another one than when the secret was described.
-pub fn add_current_value(secret: &mut Resource, response: Response) -> Result<(), CallError> {
+pub fn add_current_value(secret: &mut Resource, response: Response<GetSecretValueRequest>) -> Result<(), CallError> {
     secret.versions.iter_mut().for_each(|version| version.labels.retain(|stage| stage != CURRENT));
     let response = match response {
         Err(error) if error.is("ResourceNotFound") => return Ok(()),
         response => response?,
     };
 
-    let id = text(&response, "VersionId").unwrap_or_default();
+    let id = response.version_id().to_owned();
     secret.versions.retain(|version| version.id != id);
-    let created = response["CreatedDate"].as_f64();
-    secret.versions.push(Version { id, labels: vec![CURRENT.to_owned()], created, content: Some(content(&response)) });
+    let created = response.created_date.map(seconds);
+    secret.versions.push(Version { id, labels: vec![CURRENT.to_owned()], created, content: Some(content(response)) });
     Ok(())
 }
 
 /// Reads the response of GetSecretValue.
-pub fn content(response: &Value) -> Content {
-    match text(response, "SecretBinary") {
-        Some(value) => Content { value, value_type: ValueType::Binary, ..Content::default() },
-        None => Content { value: text(response, "SecretString").unwrap_or_default(), ..Content::default() },
+pub fn content(response: GetSecretValueResponse) -> Content {
+    match response.secret_binary.filter(|bytes| !bytes.is_empty()) {
+        Some(bytes) => {
+            Content { value: BASE64_STANDARD.encode(bytes), value_type: ValueType::Binary, ..Content::default() }
+        }
+        None => Content { value: response.secret_string.unwrap_or_default(), ..Content::default() },
     }
+}
+
+#[allow(clippy::cast_precision_loss, reason = "a timestamp is far below 2^53 seconds")]
+fn seconds(time: Timestamp) -> f64 {
+    time.seconds as f64 + f64::from(time.nanos) / 1e9
 }

@@ -3,8 +3,9 @@
 use super::batch::{self, Rejection};
 use super::destination::Destination;
 use super::outcome::Failure;
+use crate::Error;
 use crate::plan::{Plan, Write};
-use crate::{CallError, Error};
+use api::CallError;
 use proto::values::{REQUEST_BYTES_MAX, WRITES_MAX};
 
 const UNSUPPORTED: &str = "the destination has no atomic writes";
@@ -54,9 +55,7 @@ impl Destination<'_> {
 
 fn cause_of(rejection: Rejection) -> CallError {
     match rejection {
-        Rejection::Unsupported => {
-            CallError::Refused { code: "UnsupportedOperationException".to_owned(), message: UNSUPPORTED.to_owned() }
-        }
+        Rejection::Unsupported => api::rejected("UnsupportedOperationException", UNSUPPORTED),
         Rejection::TooLarge(cause)
         | Rejection::Write(_, cause)
         | Rejection::Invalid(cause)

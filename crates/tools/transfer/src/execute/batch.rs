@@ -1,10 +1,10 @@
 //! Packs plans into calls of WriteValues, and makes such a call.
 
 use super::outcome::Failure;
-use crate::plan::{Delivery, Plan, Write};
-use crate::{Api, CallError, Request};
+use crate::plan::{Delivery, Plan, Write, item_json};
+use api::{Api, CallError};
+use proto::values::v1::{self, WriteResult, WriteValuesRequest};
 use proto::values::{REQUEST_BYTES_MAX, WRITES_MAX};
-use serde_json::{Value, json};
 
 /// The bytes of a request around its writes.
 const FRAME_BYTES_MAX: usize = 64;
@@ -50,7 +50,7 @@ impl Size {
 
     fn add_write(&mut self, write: &Write) {
         self.writes += 1;
-        self.bytes += write.item().to_string().len() + ",".len();
+        self.bytes += item_json(write.item()).to_string().len() + ",".len();
     }
 }
 
@@ -89,27 +89,31 @@ pub(super) fn fitting(writes: &[Write]) -> usize {
     writes.iter().take_while(fits).count().max(1)
 }
 
-/// Calls WriteValues, and returns a result for each write.
-pub(super) async fn send(api: &dyn Api, writes: &[&Write], is_dry: bool) -> Result<Vec<Value>, Rejection> {
-    let items: Vec<Value> = writes.iter().map(|write| write.item()).collect();
-    let mut body = json!({"DryRun": is_dry});
-    body["Writes"] = items.into();
+/// Sends the writes of plans by [`write_values`], and classifies its error.
+pub(super) async fn send(api: &dyn Api, writes: &[&Write], is_dry: bool) -> Result<Vec<WriteResult>, Rejection> {
+    let items = writes.iter().map(|write| write.item()).collect();
+    write_values(api, items, is_dry).await.map_err(|error| classify(error, writes.len()))
+}
 
-    let mut response = match api.send(Request::new("lockstep", "WriteValues", &body)).await {
-        Ok(response) => response,
-        Err(error) => return Err(classify(error, writes.len())),
-    };
-    match response["Results"].take() {
-        Value::Array(results) if results.len() == writes.len() => Ok(results),
-        _ => Err(Rejection::Other(CallError::NoAnswer("the response of WriteValues lacks a result".to_owned()))),
+/// Calls WriteValues, and returns a result for each item.
+pub(crate) async fn write_values(
+    api: &dyn Api,
+    items: Vec<v1::Write>,
+    is_dry: bool,
+) -> Result<Vec<WriteResult>, CallError> {
+    let request = WriteValuesRequest::default().with_writes(items).with_dry_run(is_dry);
+    let results = api::call(api, &request).await?.results;
+    if results.len() != request.writes.len() {
+        return Err(CallError::NoAnswer("the response of WriteValues lacks a result".to_owned()));
     }
+    Ok(results)
 }
 
 /// Returns the first error in the results of a dry run of these writes.
-pub(super) fn first_failure(writes: &[&Write], results: &[Value]) -> Option<Failure> {
-    let (write, result) = writes.iter().zip(results).find(|(_, result)| result["Error"].is_object())?;
-    let text = |member: &str| result["Error"][member].as_str().unwrap_or_default().to_owned();
-    let cause = CallError::Refused { code: text("Code"), message: text("Message") };
+pub(super) fn first_failure(writes: &[&Write], results: &[WriteResult]) -> Option<Failure> {
+    let (write, error) =
+        writes.iter().zip(results).find_map(|(write, result)| Some((write, result.error.as_ref()?)))?;
+    let cause = api::rejected(error.code(), error.message());
     Some(Failure { operation: write.operation(), cause, written: 0 })
 }
 
@@ -124,7 +128,7 @@ fn classify(error: CallError, writes: usize) -> Rejection {
         && let Some((_operation, message)) = rest.split_once(':')
         && let Some(number) = number.parse::<usize>().ok().filter(|number| (1..=writes).contains(number))
     {
-        let cause = CallError::Refused { code: code.clone(), message: message.trim_start().to_owned() };
+        let cause = api::rejected(code, message.trim_start());
         return Rejection::Write(number - 1, cause);
     }
 

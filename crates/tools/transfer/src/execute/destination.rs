@@ -4,8 +4,10 @@ use super::batch::{self, Rejection};
 use super::outcome::{AfterFailure, Failure, Report};
 use super::run::Run;
 use crate::plan::{Delivery, Plan, Write};
-use crate::{Api, CallError, Note, Progress, Request};
-use serde_json::{Value, json};
+use crate::{Note, Progress};
+use api::{Api, CallError, Request};
+use proto::Operation as _;
+use proto::values::v1::WriteValuesRequest;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 /// The server of the copies.
@@ -23,15 +25,21 @@ impl<'a> Destination<'a> {
     /// # Errors
     /// If the server does not respond, or rejects the call for a reason that passes.
     pub async fn connect(api: &'a dyn Api) -> Result<Self, CallError> {
-        let response = match api.send(Request::new("lockstep", "WriteValues", &json!({"DryRun": true}))).await {
-            Ok(response) => response,
+        let probe = api::encode(&WriteValuesRequest::default().with_dry_run(true));
+        let response = match api.send(Request::new(WriteValuesRequest::SERVICE, WriteValuesRequest::NAME, &probe)).await
+        {
+            Ok(response) => Some(response),
             Err(error @ CallError::NoAnswer(_)) => return Err(error),
             Err(error) if error.is("Throttling") || error.is("ExpiredToken") => return Err(error),
             // Servers reject an unknown operation with various codes.
-            Err(CallError::Refused { .. }) => Value::Null,
+            Err(CallError::Refused { .. }) => None,
         };
-        let cluster_id = response["ClusterId"].as_str().map(str::to_owned);
-        Ok(Self { api, has_batches: AtomicBool::new(response["Results"].is_array()), cluster_id })
+
+        // Another server may accept any operation. Only a cluster returns an empty list, which the message cannot tell from none.
+        let has_batches = response.as_ref().is_some_and(|response| response["Results"].is_array());
+        let response = response.as_ref().map(api::decode::<WriteValuesRequest>).transpose()?;
+        let cluster_id = response.and_then(|response| response.cluster_id);
+        Ok(Self { api, has_batches: AtomicBool::new(has_batches), cluster_id })
     }
 
     /// Returns the notes that say why these plans will not be one atomic write.

@@ -1,6 +1,7 @@
 //! What has become of the plans that were sent.
 
-use crate::{CallError, Note};
+use crate::Note;
+use api::CallError;
 use std::fmt;
 
 /// Whether one failing value keeps the others back.

@@ -6,7 +6,8 @@ use super::outcome::{AfterFailure, Failure, Outcome, Report};
 use super::single;
 use crate::limits::CALLS_MAX;
 use crate::plan::{Plan, Write};
-use crate::{CallError, Note, Progress};
+use crate::{Note, Progress};
+use api::CallError;
 use futures::future::join_all;
 use std::collections::VecDeque;
 

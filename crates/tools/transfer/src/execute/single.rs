@@ -3,9 +3,11 @@
 use super::batch::{self, Rejection};
 use super::destination::Destination;
 use super::outcome::Failure;
+use crate::Kind;
+use crate::describe::secret::read_value;
 use crate::plan::{Delivery, Plan, Write};
-use crate::{Api, CallError, Condition, Kind, Request};
-use serde_json::{Value, json};
+use api::{Api, CallError, Condition, rejected};
+use proto::ssm::v1::GetParameterRequest;
 
 /// Makes the writes in their order, up to the first that fails.
 pub(super) async fn write(destination: &Destination<'_>, plan: &Plan) -> Result<(), Failure> {
@@ -25,13 +27,13 @@ pub(super) async fn write(destination: &Destination<'_>, plan: &Plan) -> Result<
             ));
         }
 
-        let responses = if writes_max.is_none() {
+        let created_arn = if writes_max.is_none() {
             let is_first = writes[..written].iter().all(|write| !write.parts.contains(&"version"));
-            vec![call(destination.api, plan, &rest[0], is_first).await.map_err(|cause| failure(&rest[0], cause))?]
+            call(destination.api, plan, &rest[0], is_first).await.map_err(|cause| failure(&rest[0], cause))?
         } else {
             let part: Vec<&Write> = rest[..count].iter().collect();
             match batch::send(destination.api, &part, false).await {
-                Ok(results) => results,
+                Ok(results) => results.into_iter().next().and_then(|first| first.arn),
                 Err(Rejection::TooLarge(_)) if count > 1 => {
                     writes_max = Some(count / 2);
                     continue;
@@ -49,7 +51,7 @@ pub(super) async fn write(destination: &Destination<'_>, plan: &Plan) -> Result<
         };
 
         written += count;
-        resolve(&mut writes[written..], &responses).map_err(|cause| Failure {
+        resolve(&mut writes[written..], created_arn.as_deref()).map_err(|cause| Failure {
             operation: "PutResourcePolicy",
             cause,
             written,
@@ -64,21 +66,19 @@ fn resolved(writes: &[Write]) -> usize {
 }
 
 /// Gives the writes that wait for the ARN of a new secret the one in the response of CreateSecret, which is a plan's first write.
-fn resolve(writes: &mut [Write], responses: &[Value]) -> Result<(), CallError> {
+fn resolve(writes: &mut [Write], arn: Option<&str>) -> Result<(), CallError> {
     for write in writes.iter_mut().filter(|write| write.unresolved.is_some()) {
-        let arn = responses.first().and_then(|response| response["ARN"].as_str());
         let arn = arn.ok_or_else(|| rejected("ValidationException", "CreateSecret has returned no ARN."))?;
         *write =
-            write.resolved(arn).map_err(|cause| rejected("MalformedPolicyDocumentException", &cause.to_string()))?;
+            write.resolved(arn).map_err(|cause| rejected("MalformedPolicyDocumentException", cause.to_string()))?;
     }
     Ok(())
 }
 
-/// Makes a single call. `is_first` is true if the plan has not written a version yet.
-async fn call(api: &dyn Api, plan: &Plan, write: &Write, is_first: bool) -> Result<Value, CallError> {
-    let request = Request::new(plan.kind.service(), write.operation(), &write.body);
-    let Some(condition) = &write.condition else { return api.send(request).await };
-    match api.send(Request { condition: Some(condition), ..request }).await {
+/// Makes a single call, and returns the ARN if it creates a secret. `is_first` is true if the plan has not written a version yet.
+async fn call(api: &dyn Api, plan: &Plan, write: &Write, is_first: bool) -> Result<Option<String>, CallError> {
+    let Some(condition) = &write.condition else { return write.request.call(api, None).await };
+    match write.request.call(api, Some(condition)).await {
         Err(error) if error.is("UnsupportedCondition") => {}
         response => return response,
     }
@@ -87,28 +87,24 @@ async fn call(api: &dyn Api, plan: &Plan, write: &Write, is_first: bool) -> Resu
     if is_first && write.parts.contains(&"version") && is_outdated(api, plan, condition).await? {
         return Err(rejected("PreconditionFailedException", "The current version has changed."));
     }
-    api.send(request).await
+    write.request.call(api, None).await
 }
 
 /// A caller who may not read the current version goes without the check.
 async fn is_outdated(api: &dyn Api, plan: &Plan, condition: &Condition) -> Result<bool, CallError> {
-    let (operation, body, version) = match plan.kind {
-        Kind::Parameter => ("GetParameter", json!({"Name": plan.name}), "/Parameter/Version"),
-        Kind::Secret => ("GetSecretValue", json!({"SecretId": plan.name}), "/VersionId"),
+    let version = match plan.kind {
+        Kind::Parameter => {
+            let request = GetParameterRequest { name: Some(plan.name.clone()), with_decryption: None };
+            let response = api::call(api, &request).await;
+            response.map(|response| Some(response.parameter?.version?.to_string()))
+        }
+        Kind::Secret => api::call(api, &read_value(&plan.name, None)).await.map(|response| response.version_id),
     };
-    let current = match api.send(Request::new(plan.kind.service(), operation, &body)).await {
-        Ok(response) => match response.pointer(version) {
-            Some(Value::String(id)) => Condition::Version(id.clone()),
-            Some(number) => Condition::Version(number.to_string()),
-            None => Condition::Absent,
-        },
+    let current = match version {
+        Ok(version) => version.map_or(Condition::Absent, Condition::Version),
         Err(error) if error.is("ParameterNotFound") || error.is("ResourceNotFound") => Condition::Absent,
         Err(error) if error.is("AccessDenied") => return Ok(false),
         Err(error) => return Err(error),
     };
     Ok(current != *condition)
-}
-
-fn rejected(code: &str, message: &str) -> CallError {
-    CallError::Refused { code: code.to_owned(), message: message.to_owned() }
 }

@@ -1,14 +1,16 @@
 //! The executor against the failures that a real cluster does not produce on demand.
 
 use super::*;
-use crate::kit::{Mock, rejected};
+use crate::kit::Mock;
 use crate::plan::{Plan, Write};
-use crate::{CallError, Kind, Note, Request};
+use crate::{Kind, Note};
+use api::{CallError, Request, rejected};
 use futures::FutureExt as _;
+use proto::ssm::v1::PutParameterRequest;
 use serde_json::{Value, json};
 
 fn plan(name: &str, writes: usize) -> Plan {
-    let write = Write::new("version", "PutParameter", json!({"Name": name}));
+    let write = Write::new("version", PutParameterRequest { name: Some(name.to_owned()), ..Default::default() });
     Plan { writes: vec![write; writes], ..Plan::new(Kind::Parameter, name) }
 }
 
@@ -20,7 +22,7 @@ fn node(request: Request<'_>) -> Result<Value, CallError> {
         match (name.ends_with("Exception"), request.body["DryRun"] == true) {
             (false, _) => results.push(json!({})),
             (true, true) => results.push(json!({"Error": {"Code": name, "Message": "m"}})),
-            (true, false) => return Err(rejected(name, &format!("Write {number}, PutParameter: m"))),
+            (true, false) => return Err(rejected(name, format!("Write {number}, PutParameter: m"))),
         }
     }
     Ok(json!({"Results": results}))

@@ -1,14 +1,12 @@
 //! A folder as one JSON object for an editor, and the writes that an edited one stands for. JSON keeps every byte of a value.
 
-use super::listing::{self, Listing, Snapshot, missing};
+use super::listing::{self, Listing, Snapshot};
 use super::{Action, Error, Proposal, Step};
 use crate::object::{Member, Object, quote};
 use crate::place::Place;
 use crate::place::parameters::is_valid_name;
-use crate::place::view::Read;
 use crate::variable;
 use serde::de::IgnoredAny;
-use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The values of a folder at one moment. It has no Debug.
@@ -31,13 +29,11 @@ impl Document {
     /// # Errors
     /// If any parameter cannot be read.
     pub async fn read(place: &Place<'_>) -> Result<Self, Error> {
-        let read_of =
-            |name: &str| Read { operation: "GetParameter", request: json!({"Name": name, "WithDecryption": true}) };
-        let Snapshot { listing, responses } = listing::read_each(place, read_of).await?;
+        let Snapshot { listing, responses } = listing::read_each(place, listing::read_value).await?;
 
         let mut parameters = BTreeMap::new();
         for (full_name, response) in responses {
-            let value = response["Parameter"]["Value"].as_str().ok_or_else(|| missing("Value"))?.to_owned();
+            let value = listing::value_of(response)?;
             // A parameter directly below the root may lack its slash.
             let name = full_name.strip_prefix(place.path.as_str()).unwrap_or(&full_name).to_owned();
             parameters.insert(name, Parameter { full_name, value });

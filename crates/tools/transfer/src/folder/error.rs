@@ -1,6 +1,7 @@
 //! The errors of a job on a folder. None of them quotes a value.
 
-use crate::{CallError, ReadError, abridged};
+use crate::{ReadError, abridged};
+use api::CallError;
 use proto::values::WRITES_MAX;
 
 /// Why a job has failed. Nothing was written, except after [`Error::Unconfirmed`].

@@ -6,24 +6,12 @@
 use super::Error;
 use super::listing::{self, Listing, Snapshot, Stamp, missing};
 use crate::place::Place;
-use crate::place::view::Read;
 use crate::record::sha256_hex;
-use serde_json::{Value, json};
+use proto::ssm::v1::{GetParameterHistoryRequest, ParameterHistory, ParameterType};
 use std::collections::BTreeMap;
 
 /// Hexadecimal digits in the id of a change.
 const ID_DIGITS: usize = 10;
-
-/// The members of a version besides its value, each with its name for people.
-const SETTINGS: [(&str, &str); 7] = [
-    ("Type", "type"),
-    ("KeyId", "key"),
-    ("Tier", "tier"),
-    ("Description", "description"),
-    ("AllowedPattern", "pattern"),
-    ("DataType", "data type"),
-    ("Policies", "policies"),
-];
 
 /// The stored versions of all parameters below a path, without their values.
 pub struct History {
@@ -60,8 +48,8 @@ pub(super) struct Version {
     pub stamp: Stamp,
     pub is_encrypted: bool,
     author: Option<String>,
-    /// In the order of [`SETTINGS`].
-    settings: [Value; SETTINGS.len()],
+    /// Without its value.
+    settings: ParameterHistory,
 }
 
 impl History {
@@ -70,7 +58,7 @@ impl History {
     /// # Errors
     /// If the folder is empty, or the history of any parameter cannot be read.
     pub async fn read(place: &Place<'_>) -> Result<Self, Error> {
-        let read_of = |name: &str| Read { operation: "GetParameterHistory", request: json!({"Name": name}) };
+        let read_of = |name: &str| GetParameterHistoryRequest { name: Some(name.to_owned()), ..Default::default() };
         let Snapshot { listing, responses } = listing::read_each(place, read_of).await?;
         if listing.is_empty() {
             return Err(Error::Empty);
@@ -78,9 +66,10 @@ impl History {
 
         let mut versions = BTreeMap::new();
         for (name, response) in responses {
-            let entries = response["Parameters"].as_array().filter(|entries| !entries.is_empty());
-            let entries = entries.ok_or_else(|| missing("Parameters"))?;
-            let mut parsed = entries.iter().map(Version::parse).collect::<Result<Vec<_>, _>>()?;
+            if response.parameters.is_empty() {
+                return Err(missing("Parameters"));
+            }
+            let mut parsed = response.parameters.into_iter().map(Version::parse).collect::<Result<Vec<_>, _>>()?;
             parsed.sort_by_key(|version| version.stamp.number);
             versions.insert(name, parsed);
         }
@@ -128,18 +117,28 @@ impl History {
 }
 
 impl Version {
-    fn parse(entry: &Value) -> Result<Self, Error> {
+    fn parse(mut entry: ParameterHistory) -> Result<Self, Error> {
+        entry.value = None;
         Ok(Self {
-            stamp: Stamp::parse(entry)?,
-            is_encrypted: entry["Type"] == "SecureString",
-            author: entry["LastModifiedUser"].as_str().map(str::to_owned),
-            settings: SETTINGS.map(|(member, _)| entry[member].clone()),
+            stamp: Stamp::parse(entry.version, entry.last_modified_date)?,
+            is_encrypted: entry.r#type() == ParameterType::SecureString,
+            author: entry.last_modified_user.take(),
+            settings: entry,
         })
     }
 
     /// Names the settings in which two versions differ.
     pub fn differences(&self, other: &Self) -> Vec<&'static str> {
-        let indexes = (0..SETTINGS.len()).filter(|index| self.settings[*index] != other.settings[*index]);
-        indexes.map(|index| SETTINGS[index].1).collect()
+        let (own, other) = (&self.settings, &other.settings);
+        let settings = [
+            ("type", own.r#type() != other.r#type()),
+            ("key", own.key_id != other.key_id),
+            ("tier", own.tier() != other.tier()),
+            ("description", own.description != other.description),
+            ("pattern", own.allowed_pattern != other.allowed_pattern),
+            ("data type", own.data_type != other.data_type),
+            ("policies", own.policies != other.policies),
+        ];
+        settings.into_iter().filter_map(|(name, differs)| differs.then_some(name)).collect()
     }
 }

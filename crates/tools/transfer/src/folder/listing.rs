@@ -4,7 +4,10 @@ use super::Error;
 use crate::ReadError;
 use crate::place::view::{self, NoView, Read, Results};
 use crate::place::{Consistency, Place, parameters};
-use serde_json::{Value, json};
+use proto::Timestamp;
+use proto::ssm::v1::{
+    DescribeParametersResponse, GetParameterRequest, GetParameterResponse, GetParametersByPathResponse,
+};
 use std::collections::BTreeMap;
 
 /// The newest version of each parameter, by its full name.
@@ -19,36 +22,45 @@ pub(crate) struct Stamp {
 }
 
 /// A folder at one moment.
-pub(super) struct Snapshot {
+pub(super) struct Snapshot<T> {
     pub listing: Listing,
     /// The response for each parameter, by its full name.
-    pub responses: BTreeMap<String, Value>,
+    pub responses: BTreeMap<String, T>,
+}
+
+/// What either list operation shows of a parameter.
+struct Listed {
+    name: Option<String>,
+    version: Option<i64>,
+    written_at: Option<Timestamp>,
 }
 
 impl Stamp {
-    pub fn parse(entry: &Value) -> Result<Self, Error> {
-        let number = entry["Version"].as_u64().ok_or_else(|| missing("Version"))?;
-        let seconds = entry["LastModifiedDate"].as_f64().ok_or_else(|| missing("LastModifiedDate"))?;
-        Ok(Self { number, written_at_ms: (seconds * 1_000.0).round() as i64 })
+    pub fn parse(version: Option<i64>, written_at: Option<Timestamp>) -> Result<Self, Error> {
+        let number = version.and_then(|number| u64::try_from(number).ok()).ok_or_else(|| missing("Version"))?;
+        let Timestamp { seconds, nanos } = written_at.ok_or_else(|| missing("LastModifiedDate"))?;
+        Ok(Self { number, written_at_ms: seconds * 1_000 + i64::from(nanos) / 1_000_000 })
     }
 }
 
 /// Lists all parameters below the path, also those that the caller may not read.
 pub(crate) async fn list(place: &Place<'_>) -> Result<Listing, Error> {
-    let (listed, _) = read_listed(place, |_| Vec::new()).await?;
-    parse(&listed)
+    let (listed, _) = read_listed(place, |_| None::<GetParameterRequest>).await?;
+    parse(listed)
 }
 
 /// Lists the folder, and runs `read_of` each name on the same view. Fails unless all of these reads succeed.
-pub(super) async fn read_each(place: &Place<'_>, read_of: fn(&str) -> Read) -> Result<Snapshot, Error> {
-    let reads_of =
-        |listed: &Value| -> Vec<Read> { parameters::listed_names(listed).into_iter().map(read_of).collect() };
-    let (listed, results) = read_listed(place, reads_of).await?;
+pub(super) async fn read_each<R: Read>(
+    place: &Place<'_>,
+    read_of: fn(&str) -> R,
+) -> Result<Snapshot<R::Output>, Error> {
+    let (listed, results) = read_listed(place, |name| Some(read_of(name))).await?;
 
     let mut responses = BTreeMap::new();
     let mut failures = Vec::new();
     let mut first_cause = None;
-    for (name, result) in parameters::listed_names(&listed).into_iter().zip(results) {
+    for (entry, result) in listed.iter().zip(results) {
+        let name = entry.name.as_deref().unwrap_or_default();
         match result {
             Ok(response) => {
                 responses.insert(name.to_owned(), response);
@@ -60,14 +72,24 @@ pub(super) async fn read_each(place: &Place<'_>, read_of: fn(&str) -> Read) -> R
         }
     }
     match first_cause {
-        None => Ok(Snapshot { listing: parse(&listed)?, responses }),
+        None => Ok(Snapshot { listing: parse(listed)?, responses }),
         Some(cause) => Err(Error::Unreadable { failures, cause }),
     }
 }
 
 /// Runs the reads on one view.
-pub(super) async fn read(place: &Place<'_>, reads: &[Read]) -> Result<Results, Error> {
+pub(super) async fn read<R: Read>(place: &Place<'_>, reads: &[R]) -> Result<Results<R>, Error> {
     view::read(place.api, reads).await.map_err(without_fallback)
+}
+
+/// The read of a value in plaintext. `name` can end with the number of a version.
+pub(super) fn read_value(name: &str) -> GetParameterRequest {
+    GetParameterRequest { name: Some(name.to_owned()), with_decryption: Some(true) }
+}
+
+/// Returns the value in the response to [`read_value`].
+pub(super) fn value_of(response: GetParameterResponse) -> Result<String, Error> {
+    response.parameter.and_then(|parameter| parameter.value).ok_or_else(|| missing("Value"))
 }
 
 /// The error for a response without a required member.
@@ -76,15 +98,35 @@ pub(super) fn missing(member: &str) -> Error {
 }
 
 /// Uses the list operation that the caller may use. DescribeParameters comes first, because it reads no values.
-async fn read_listed(place: &Place<'_>, reads_of: impl Fn(&Value) -> Vec<Read>) -> Result<(Value, Results), Error> {
-    match view::read_listed(place, &parameters::describe_all(place), &reads_of).await {
+async fn read_listed<R: Read>(
+    place: &Place<'_>,
+    read_of: impl Fn(&str) -> Option<R>,
+) -> Result<(Vec<Listed>, Results<R>), Error> {
+    let reads_of =
+        |page: &DescribeParametersResponse| page.parameters.iter().filter_map(|entry| read_of(entry.name())).collect();
+    match view::read_listed(place.api, &parameters::describe_all(place), reads_of).await {
+        Ok((page, results)) => {
+            let listed = page.parameters.into_iter().map(|entry| Listed {
+                name: entry.name,
+                version: entry.version,
+                written_at: entry.last_modified_date,
+            });
+            return Ok((listed.collect(), results));
+        }
         Err(NoView::Failed(ReadError::Call(cause))) if cause.is("AccessDenied") => {}
-        described => return described.map_err(without_fallback),
+        Err(no_view) => return Err(without_fallback(no_view)),
     }
 
-    let request = json!({"Path": parameters::bare_path(place), "Recursive": true});
-    let list = Read { operation: "GetParametersByPath", request };
-    view::read_listed(place, &list, &reads_of).await.map_err(without_fallback)
+    let reads_of =
+        |page: &GetParametersByPathResponse| page.parameters.iter().filter_map(|entry| read_of(entry.name())).collect();
+    let (page, results) =
+        view::read_listed(place.api, &parameters::get_all(place), reads_of).await.map_err(without_fallback)?;
+    let listed = page.parameters.into_iter().map(|entry| Listed {
+        name: entry.name,
+        version: entry.version,
+        written_at: entry.last_modified_date,
+    });
+    Ok((listed.collect(), results))
 }
 
 fn without_fallback(no_view: NoView) -> Error {
@@ -96,11 +138,10 @@ fn without_fallback(no_view: NoView) -> Error {
     }
 }
 
-fn parse(listed: &Value) -> Result<Listing, Error> {
+fn parse(listed: Vec<Listed>) -> Result<Listing, Error> {
     let mut listing = Listing::new();
-    for entry in listed["Parameters"].as_array().into_iter().flatten() {
-        let name = entry["Name"].as_str().ok_or_else(|| missing("Name"))?;
-        listing.insert(name.to_owned(), Stamp::parse(entry)?);
+    for Listed { name, version, written_at } in listed {
+        listing.insert(name.ok_or_else(|| missing("Name"))?, Stamp::parse(version, written_at)?);
     }
     Ok(listing)
 }

@@ -2,11 +2,15 @@
 
 use super::Error;
 use super::listing::{self, Listing};
+use crate::execute::write_values;
 use crate::limits::STANDARD_BYTES_MAX;
 use crate::place::Place;
+use crate::plan::item_json;
 use crate::record::sha256_hex;
-use crate::{CallError, Condition, Request};
+use api::{CallError, Condition};
+use proto::ssm::v1::{DeleteParameterRequest, ParameterTier, ParameterType, PutParameterRequest};
 use proto::values::WRITES_MAX;
+use proto::values::v1::{Write, WriteResult};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
@@ -56,6 +60,25 @@ impl Action {
     }
 }
 
+impl Step {
+    fn unconditional_write(&self) -> Write {
+        let name = Some(self.name.clone());
+        let (Action::Create { value } | Action::Update { value, .. }) = &self.action else {
+            return Write::default().with_delete_parameter(DeleteParameterRequest { name });
+        };
+
+        let mut request = PutParameterRequest { name, value: Some(value.clone()), ..Default::default() };
+        if matches!(self.action, Action::Create { .. }) {
+            request.set_type(ParameterType::SecureString);
+        } else {
+            request.overwrite = Some(true);
+            // Without a tier, the account's default applies, and could make the parameter advanced for good.
+            request.tier = (value.len() <= STANDARD_BYTES_MAX).then_some(ParameterTier::IntelligentTiering.into());
+        }
+        Write::default().with_put_parameter(request)
+    }
+}
+
 impl Proposal {
     pub(super) fn new(listing: Listing) -> Self {
         Self { steps: Vec::new(), listing, covers_folder: false }
@@ -88,7 +111,11 @@ impl Proposal {
     pub fn fingerprint(&self) -> String {
         let describe = |step: &Step| {
             let written_at_ms = self.listing.get(&step.name).map(|stamp| stamp.written_at_ms);
-            json!([self.write(step), written_at_ms])
+
+            // A node of another version may check the fingerprint, so the order of the members is fixed: the condition comes last.
+            let mut write = item_json(step.unconditional_write());
+            write["IfMatch"] = self.condition(step).token().into();
+            json!([write, written_at_ms])
         };
         sha256_hex(&self.steps.iter().map(describe).collect::<Value>().to_string())
     }
@@ -102,9 +129,8 @@ impl Proposal {
         let results = self.send(place, true).await.map_err(rejection)?;
 
         let mut failures = Vec::new();
-        for (step, result) in self.steps.iter().zip(&results).filter(|(_, result)| result["Error"].is_object()) {
-            let text = |member: &str| result["Error"][member].as_str().unwrap_or_default().to_owned();
-            failures.push((step, CallError::Refused { code: text("Code"), message: text("Message") }));
+        for (step, result) in self.steps.iter().zip(results) {
+            failures.extend(result.error.map(|error| (step, api::rejected(error.code(), error.message()))));
         }
         Ok(failures)
     }
@@ -126,7 +152,7 @@ impl Proposal {
         self.check_size()?;
         self.check_still_current(place).await?;
         match self.send(place, false).await {
-            Ok(results) => Ok(results.iter().map(|result| result["Version"].as_u64()).collect()),
+            Ok(results) => Ok(results.iter().map(|result| result.version.map(i64::cast_unsigned)).collect()),
             Err(error) => Err(self.failed_commit(error)),
         }
     }
@@ -148,34 +174,16 @@ impl Proposal {
         if names.is_empty() { Ok(()) } else { Err(Error::Conflict(names.into_iter().cloned().collect())) }
     }
 
-    async fn send(&self, place: &Place<'_>, is_dry: bool) -> Result<Vec<Value>, CallError> {
-        let writes: Vec<Value> = self.steps.iter().map(|step| self.write(step)).collect();
-        let body = json!({"Writes": writes, "DryRun": is_dry});
-        let mut response = place.api.send(Request::new("lockstep", "WriteValues", &body)).await?;
-        match response["Results"].take() {
-            Value::Array(results) if results.len() == self.steps.len() => Ok(results),
-            _ => Err(CallError::NoAnswer("the response of WriteValues lacks a result".to_owned())),
-        }
+    async fn send(&self, place: &Place<'_>, is_dry: bool) -> Result<Vec<WriteResult>, CallError> {
+        write_values(place.api, self.steps.iter().map(|step| self.write(step)).collect(), is_dry).await
     }
 
-    fn write(&self, step: &Step) -> Value {
-        let name = &step.name;
-        let mut write = match &step.action {
-            Action::Create { value } => json!({"PutParameter": {"Name": name, "Value": value, "Type": "SecureString"}}),
-            Action::Update { value, .. } => {
-                let mut request = json!({"Name": name, "Value": value, "Overwrite": true});
-                // Without a tier, the account's default applies, and could make the parameter advanced for good.
-                if value.len() <= STANDARD_BYTES_MAX {
-                    request["Tier"] = "Intelligent-Tiering".into();
-                }
-                json!({"PutParameter": request})
-            }
-            Action::Delete => json!({"DeleteParameter": {"Name": name}}),
-        };
+    fn write(&self, step: &Step) -> Write {
+        step.unconditional_write().with_if_match(self.condition(step).token())
+    }
 
-        let version = self.current_version(step).map(|number| Condition::Version(number.to_string()));
-        write["IfMatch"] = version.unwrap_or(Condition::Absent).token().into();
-        write
+    fn condition(&self, step: &Step) -> Condition {
+        self.current_version(step).map_or(Condition::Absent, |number| Condition::Version(number.to_string()))
     }
 
     /// Says that nothing was written only after an error that proves it.
@@ -226,16 +234,29 @@ mod tests {
         for (name, action, token) in
             [("/app/a", Action::Delete, "7"), ("/app/a", update, "7"), ("/app/b", create, "none")]
         {
-            assert_eq!(proposal.write(&Step { name: name.to_owned(), action })["IfMatch"], token);
+            assert_eq!(proposal.write(&Step { name: name.to_owned(), action }).if_match(), token);
         }
+    }
+
+    #[test]
+    fn fingerprint_is_that_of_earlier_versions() {
+        let mut proposal = deletion_of_one();
+        let update = Action::Update { value: "v".to_owned(), restored_version: None };
+        proposal.steps.push(Step { name: "/app/a".to_owned(), action: update });
+        proposal.steps.push(Step { name: "/app/b".to_owned(), action: Action::Create { value: "v".to_owned() } });
+
+        let hashed = concat!(
+            r#"[[{"DeleteParameter":{"Name":"/app/a"},"IfMatch":"7"},1],"#,
+            r#"[{"PutParameter":{"Name":"/app/a","Value":"v","Overwrite":true,"Tier":"Intelligent-Tiering"},"IfMatch":"7"},1],"#,
+            r#"[{"PutParameter":{"Name":"/app/b","Value":"v","Type":"SecureString"},"IfMatch":"none"},null]]"#,
+        );
+        assert_eq!(proposal.fingerprint(), sha256_hex(hashed));
     }
 
     #[test]
     fn a_commit_without_a_final_error_is_unconfirmed() {
         let proposal = deletion_of_one();
-        let failed = |code: &str, message: &str| {
-            proposal.failed_commit(CallError::Refused { code: code.to_owned(), message: message.to_owned() })
-        };
+        let failed = |code: &str, message: &str| proposal.failed_commit(api::rejected(code, message));
         assert!(matches!(failed("PreconditionFailedException", "Write 1, DeleteParameter: no"), Error::Conflict(_)));
         assert!(matches!(failed("TooManyUpdates", ""), Error::Rejected { .. }));
         assert!(matches!(failed("ServiceUnavailable", ""), Error::Unconfirmed(_)));

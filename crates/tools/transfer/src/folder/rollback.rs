@@ -3,12 +3,10 @@
 //! The history shows neither a deletion nor an import that has changed nothing. So its newest change is only a guess at what the user
 //! wants to undo. A wrong update can be undone, but a wrong deletion cannot, so a guess deletes nothing if there is a [`Doubt`].
 
-use super::listing::{self, missing};
+use super::listing;
 use super::{Action, Change, Error, History, Proposal, Step, Written};
-use crate::CallError;
 use crate::place::Place;
-use crate::place::view::Read;
-use serde_json::json;
+use api::CallError;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// How to undo a change. It cannot know of parameters that the change has deleted.
@@ -148,17 +146,13 @@ async fn read_values<'a>(place: &Place<'_>, history: &History, change: &'a Chang
         }
     }
 
-    let read_of = |(name, number): &(&str, u64)| {
-        let request = json!({"Name": format!("{name}:{number}"), "WithDecryption": true});
-        Read { operation: "GetParameter", request }
-    };
-    let reads: Vec<Read> = wanted.iter().map(read_of).collect();
+    let reads: Vec<_> = wanted.iter().map(|(name, number)| listing::read_value(&format!("{name}:{number}"))).collect();
     let results = listing::read(place, &reads).await?;
 
     let mut values = Values::new();
     for (key, result) in wanted.into_iter().zip(results) {
         let value = match result {
-            Ok(response) => Ok(response["Parameter"]["Value"].as_str().ok_or_else(|| missing("Value"))?.to_owned()),
+            Ok(response) => Ok(listing::value_of(response)?),
             Err(cause) => Err(cause),
         };
         values.insert(key, value);
@@ -205,9 +199,10 @@ fn altered_settings(history: &History, written: &Written) -> Vec<&'static str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Api, Kind, Request};
+    use crate::Kind;
+    use api::{Api, Request};
     use futures::FutureExt as _;
-    use serde_json::Value;
+    use serde_json::{Value, json};
 
     /// The stored versions, each as its name, its number and the second of its write. The value of a version is its number.
     struct Folder(&'static [(&'static str, u64, u64)]);
@@ -237,7 +232,7 @@ mod tests {
 
     #[async_trait::async_trait]
     impl Api for Folder {
-        async fn call(&self, request: Request<'_>) -> Result<Value, CallError> {
+        async fn send(&self, request: Request<'_>) -> Result<Value, CallError> {
             let reads = request.body["Reads"].as_array().unwrap().iter().flat_map(|read| read.as_object().unwrap());
             let results = reads.map(|(operation, request)| json!({operation: self.respond(operation, request)}));
             Ok(json!({"Results": results.collect::<Value>()}))

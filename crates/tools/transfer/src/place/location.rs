@@ -1,8 +1,8 @@
 //! Where a place is, and how it is read.
 
 use super::{Contents, Keep, members, parameters, secrets};
-use crate::{Api, CallError, Error, Kind, Progress, ReadError, Request};
-use serde_json::Value;
+use crate::{Error, Kind, Progress, ReadError};
+use api::Api;
 use std::collections::BTreeSet;
 
 /// How a place holds its values.
@@ -133,10 +133,6 @@ impl<'a> Place<'a> {
     /// True unless the place is restricted to other names.
     pub(super) fn is_read(&self, full_name: &str) -> bool {
         self.only.as_ref().is_none_or(|names| names.contains(self.relative_name(full_name)))
-    }
-
-    pub(crate) async fn call(&self, service: &str, operation: &str, body: &Value) -> Result<Value, CallError> {
-        self.api.send(Request::new(service, operation, body)).await
     }
 }
 

@@ -3,41 +3,19 @@
 //! DescribeParameters with GetParameters returns tiers, and respects a Deny on a single parameter. As single calls, they also have ten
 //! times the rate of GetParametersByPath. So that is only for callers who are denied these.
 
-use super::view::{self, NoView, Read};
-use super::{Consistency, Contents, Entry, Keep, Place, Tier, ValueType, is_name_character};
+use super::view::{self, NoView};
+use super::{Contents, Entry, Keep, Place, Tier, ValueType, is_name_character};
 use crate::limits::{DESCRIBED_MAX, FETCHED_MAX, NAME_BYTES_MAX};
 use crate::{Progress, ReadError};
+use api::Pages;
 use futures::future::{try_join, try_join_all};
-use serde::Deserialize;
-use serde_json::{Value, json};
+use proto::ssm::v1::{
+    DescribeParametersRequest, DescribeParametersResponse, GetParametersByPathRequest, GetParametersRequest, Parameter,
+    ParameterMetadata, ParameterStringFilter,
+};
 use std::collections::BTreeSet;
 
 type Result<T> = std::result::Result<T, ReadError>;
-
-/// The response of any of the three operations.
-#[derive(Default, Deserialize)]
-#[serde(default, rename_all = "PascalCase")]
-struct Page {
-    parameters: Vec<Parameter>,
-    next_token: Option<String>,
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "PascalCase")]
-struct Parameter {
-    name: String,
-    #[serde(rename = "Type")]
-    value_type: ValueType,
-    version: u64,
-    #[serde(rename = "ARN")]
-    arn: Option<String>,
-    value: Option<String>,
-    tier: Option<Tier>,
-    data_type: Option<String>,
-    allowed_pattern: Option<String>,
-    description: Option<String>,
-    key_id: Option<String>,
-}
 
 pub async fn read(place: &Place<'_>, keep: Keep, progress: Progress<'_>) -> Result<Contents> {
     let mut reader = Reader { place, keep, progress, contents: Contents::default() };
@@ -66,27 +44,33 @@ pub async fn read(place: &Place<'_>, keep: Keep, progress: Progress<'_>) -> Resu
 
 /// Lists the names within the place.
 pub async fn names(place: &Place<'_>) -> Result<BTreeSet<String>> {
-    let mut list = describe_all(place);
+    let list = describe_all(place);
 
     // GetValues returns all pages at once, and DescribeParameters has a low request rate.
-    let mut page = match view::read(place.api, std::slice::from_ref(&list)).await {
-        Ok(mut results) => parse(results.remove(0)?)?,
+    let described = match view::read(place.api, std::slice::from_ref(&list)).await {
+        Ok(mut results) => results.remove(0)?.parameters,
         Err(NoView::Failed(error)) => return Err(error),
-        Err(NoView::Fallback(_)) => call(place, &list).await?,
+        Err(NoView::Fallback(_)) => api::pages(place.api, list).all(|page| page.parameters).await?,
     };
-    let mut names = BTreeSet::new();
-    loop {
-        names.extend(page.parameters.iter().map(|parameter| place.relative_name(&parameter.name).to_owned()));
-        let Some(token) = page.next_token else { return Ok(names) };
-        list.request["NextToken"] = token.into();
-        page = call(place, &list).await?;
-    }
+    check_described(&described)?;
+    Ok(described.iter().map(|parameter| place.relative_name(parameter.name()).to_owned()).collect())
 }
 
 /// The read that lists all parameters of the place.
-pub fn describe_all(place: &Place<'_>) -> Read {
-    let filters = json!([{"Key": "Path", "Option": "Recursive", "Values": [bare_path(place)]}]);
-    Read { operation: "DescribeParameters", request: json!({"ParameterFilters": filters, "MaxResults": DESCRIBED_MAX}) }
+pub fn describe_all(place: &Place<'_>) -> DescribeParametersRequest {
+    let parameter_filters = vec![path_filter(bare_path(place))];
+    DescribeParametersRequest { parameter_filters, max_results: Some(DESCRIBED_MAX), ..Default::default() }
+}
+
+/// The read that returns all parameters of the place, without decrypting them.
+pub fn get_all(place: &Place<'_>) -> GetParametersByPathRequest {
+    GetParametersByPathRequest { path: Some(bare_path(place).to_owned()), recursive: Some(true), ..Default::default() }
+}
+
+/// Selects the parameters at any depth below a path.
+pub fn path_filter(path: &str) -> ParameterStringFilter {
+    let option = Some("Recursive".to_owned());
+    ParameterStringFilter { key: Some("Path".to_owned()), option, values: vec![path.to_owned()] }
 }
 
 /// True if each level of a relative name is valid.
@@ -111,95 +95,104 @@ impl Reader<'_> {
     async fn read_described(&mut self) -> std::result::Result<(), Undescribed> {
         let place = self.place;
         let list = describe_all(place);
-        let reads_of_listed = |listed: &Value| {
-            let mut names = listed_names(listed);
-            names.retain(|name| place.is_read(name));
-            reads_of(&names)
+        let reads_of_listed = |listed: &DescribeParametersResponse| {
+            let names = listed.parameters.iter().map(ParameterMetadata::name);
+            reads_of(names.filter(|name| place.is_read(name)))
         };
-        match view::read_listed(place, &list, reads_of_listed).await {
+        match view::read_listed(place.api, &list, reads_of_listed).await {
             Ok((listed, results)) => {
-                let mut described = parse(listed).map_err(Undescribed::List)?.parameters;
-                described.retain(|parameter| place.is_read(&parameter.name));
+                let described = self.select(listed).map_err(Undescribed::List)?;
                 for (described, result) in described.chunks(FETCHED_MAX).zip(results) {
-                    let page = result.map_err(ReadError::from).and_then(parse);
-                    page.and_then(|page| self.insert(page, described)).map_err(Undescribed::Values)?;
+                    let inserted =
+                        result.map_err(ReadError::from).and_then(|page| self.insert(page.parameters, described));
+                    inserted.map_err(Undescribed::Values)?;
                 }
                 Ok(())
             }
             Err(NoView::Failed(error)) => Err(Undescribed::List(error)),
             Err(NoView::Fallback(consistency)) => {
                 self.contents.consistency = consistency;
-                let first = call(place, &list).await.map_err(Undescribed::List)?;
-                self.read_pages(list, first).await.map_err(Undescribed::Values)
+                let mut pages = api::pages(place.api, list);
+                let first = pages.next().await.map_err(|cause| Undescribed::List(cause.into()))?;
+                self.read_pages(pages, first).await.map_err(Undescribed::Values)
             }
         }
     }
 
     /// Fetches the values of each page while the next page is being described. Omits a parameter that was deleted in between.
-    async fn read_pages(&mut self, mut list: Read, mut page: Page) -> Result<()> {
-        let place = self.place;
-        while !page.parameters.is_empty() || page.next_token.is_some() {
-            page.parameters.retain(|parameter| place.is_read(&parameter.name));
-            let names: Vec<&str> = page.parameters.iter().map(|parameter| parameter.name.as_str()).collect();
-            let reads = reads_of(&names);
-            list.request["NextToken"] = json!(page.next_token);
-            let describing =
-                async { if page.next_token.is_some() { call(place, &list).await } else { Ok(Page::default()) } };
-            let (next, batches) =
-                try_join(describing, try_join_all(reads.iter().map(|read| call(place, read)))).await?;
+    async fn read_pages(
+        &mut self,
+        mut pages: Pages<'_, DescribeParametersRequest>,
+        mut next: Option<DescribeParametersResponse>,
+    ) -> Result<()> {
+        while let Some(page) = next {
+            let described = self.select(page)?;
+            let reads = reads_of(described.iter().map(ParameterMetadata::name));
+            let fetching = try_join_all(reads.iter().map(|read| api::call(self.place.api, read)));
+            let (following, batches) = try_join(pages.next(), fetching).await?;
 
             for batch in batches {
-                self.insert(batch, &page.parameters)?;
+                self.insert(batch.parameters, &described)?;
             }
-            page = next;
+            next = following;
         }
         Ok(())
     }
 
     async fn read_by_path(&mut self) -> Result<()> {
-        let request = json!({"Path": bare_path(self.place), "Recursive": true, "WithDecryption": true});
-        self.read_all(vec![Read { operation: "GetParametersByPath", request }]).await
+        let read = GetParametersByPathRequest { with_decryption: Some(true), ..get_all(self.place) };
+        match view::read(self.place.api, std::slice::from_ref(&read)).await {
+            Ok(mut results) => return self.insert(results.remove(0)?.parameters, &[]),
+            Err(NoView::Failed(error)) => return Err(error),
+            Err(NoView::Fallback(consistency)) => self.contents.consistency = consistency,
+        }
+
+        let mut pages = api::pages(self.place.api, read);
+        while let Some(page) = pages.next().await? {
+            self.insert(page.parameters, &[])?;
+        }
+        Ok(())
     }
 
     async fn read_named(&mut self, names: &BTreeSet<String>) -> Result<()> {
         // No parameter has an invalid name, and GetParameters would take a colon in it for a selector.
         let full_names = names.iter().filter(|name| is_valid_name(name)).map(|name| self.place.full_name(name));
         let full_names: Vec<String> = full_names.filter(|name| name.len() <= NAME_BYTES_MAX).collect();
-        self.read_all(reads_of(&full_names.iter().map(String::as_str).collect::<Vec<_>>())).await
-    }
-
-    /// Runs reads that return values without their descriptions.
-    async fn read_all(&mut self, reads: Vec<Read>) -> Result<()> {
+        let reads = reads_of(full_names.iter().map(String::as_str));
         match view::read(self.place.api, &reads).await {
-            Ok(results) => results.into_iter().try_for_each(|result| self.insert(parse(result?)?, &[])),
-            Err(NoView::Failed(error)) => Err(error),
-            Err(NoView::Fallback(consistency)) => self.read_singly(reads, consistency).await,
+            Ok(results) => return results.into_iter().try_for_each(|result| self.insert(result?.parameters, &[])),
+            Err(NoView::Failed(error)) => return Err(error),
+            Err(NoView::Fallback(consistency)) => self.contents.consistency = consistency,
         }
-    }
 
-    async fn read_singly(&mut self, reads: Vec<Read>, consistency: Consistency) -> Result<()> {
-        self.contents.consistency = consistency;
-        for mut read in reads {
-            loop {
-                let mut page = call(self.place, &read).await?;
-                let token = page.next_token.take();
-                self.insert(page, &[])?;
-                let Some(token) = token else { break };
-                read.request["NextToken"] = token.into();
-            }
+        for read in &reads {
+            let response = api::call(self.place.api, read).await?;
+            self.insert(response.parameters, &[])?;
         }
         Ok(())
     }
 
-    /// Adds the values of a page, each with what `described` says about it.
-    fn insert(&mut self, page: Page, described: &[Parameter]) -> Result<()> {
-        (self.progress)(page.parameters.len());
-        for Parameter { name, value_type, version, arn, value, data_type, .. } in page.parameters {
+    /// Returns the parameters of a page that are to be read.
+    fn select(&self, mut page: DescribeParametersResponse) -> Result<Vec<ParameterMetadata>> {
+        check_described(&page.parameters)?;
+        page.parameters.retain(|parameter| self.place.is_read(parameter.name()));
+        Ok(page.parameters)
+    }
+
+    /// Adds values, each with what `described` says about it.
+    fn insert(&mut self, parameters: Vec<Parameter>, described: &[ParameterMetadata]) -> Result<()> {
+        (self.progress)(parameters.len());
+        for parameter in parameters {
+            let value_type = ValueType::of(parameter.r#type()).ok_or_else(invalid_list)?;
+            let Parameter { name: Some(name), version: Some(version), arn, value, data_type, .. } = parameter else {
+                return Err(invalid_list());
+            };
             let value = value.ok_or_else(|| ReadError::Invalid(format!("the response has no value for {name}")))?;
+
             let mut entry =
                 Entry { value, value_type, version: version.to_string(), arn, data_type, ..Entry::default() };
-            if let Some(metadata) = described.iter().find(|metadata| metadata.name == name) {
-                entry.tier = metadata.tier;
+            if let Some(metadata) = described.iter().find(|metadata| metadata.name() == name) {
+                entry.tier = Tier::of(metadata.tier());
                 entry.allowed_pattern.clone_from(&metadata.allowed_pattern);
                 entry.description.clone_from(&metadata.description);
                 entry.key.clone_from(&metadata.key_id);
@@ -210,28 +203,26 @@ impl Reader<'_> {
     }
 }
 
-/// The full names in a response of DescribeParameters or GetParametersByPath.
-pub fn listed_names(listed: &Value) -> Vec<&str> {
-    let parameters = listed["Parameters"].as_array().into_iter().flatten();
-    parameters.map(|parameter| parameter["Name"].as_str().unwrap_or_default()).collect()
-}
-
-fn reads_of(names: &[&str]) -> Vec<Read> {
-    let read = |names| Read { operation: "GetParameters", request: json!({"Names": names, "WithDecryption": true}) };
+fn reads_of<'a>(names: impl Iterator<Item = &'a str>) -> Vec<GetParametersRequest> {
+    let names: Vec<String> = names.map(str::to_owned).collect();
+    let read = |names: &[String]| GetParametersRequest { names: names.to_vec(), with_decryption: Some(true) };
     names.chunks(FETCHED_MAX).map(read).collect()
 }
 
-async fn call(place: &Place<'_>, read: &Read) -> Result<Page> {
-    parse(place.call("ssm", read.operation, &read.request).await?)
+/// An unknown tier is an error, because an entry without a tier is one that the caller may not describe.
+fn check_described(described: &[ParameterMetadata]) -> Result<()> {
+    let is_valid = |parameter: &ParameterMetadata| {
+        parameter.name.is_some() && (parameter.tier.is_none() || Tier::of(parameter.tier()).is_some())
+    };
+    if described.iter().all(is_valid) { Ok(()) } else { Err(invalid_list()) }
 }
 
-fn parse(response: Value) -> Result<Page> {
-    // serde's error could quote a value.
-    serde_json::from_value(response).map_err(|_| ReadError::Invalid("a list of parameters is invalid".to_owned()))
+fn invalid_list() -> ReadError {
+    ReadError::Invalid("a list of parameters is invalid".to_owned())
 }
 
 /// The path as policies name it: without a slash at its end.
-pub fn bare_path<'a>(place: &'a Place<'_>) -> &'a str {
+fn bare_path<'a>(place: &'a Place<'_>) -> &'a str {
     if place.path == "/" { "/" } else { place.path.trim_end_matches('/') }
 }
 

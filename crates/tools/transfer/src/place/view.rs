@@ -1,10 +1,11 @@
 //! Reads a list and the values that it names from one view of a cluster, by GetValues.
 
-use super::Place;
+use crate::ReadError;
 use crate::limits::VIEW_ROUNDS_MAX;
-use crate::{Api, CallError, ReadError, Request};
-use proto::values::json_reads::{self, Rejection};
-use serde_json::Value;
+use api::{Api, CallError};
+use proto::values::json_reads::Rejection;
+use proto::values::{READS_MAX, REQUEST_BYTES_MAX, v1};
+use proto::{Encoded, Operation, secretsmanager::v1 as secrets, ssm::v1 as ssm};
 
 /// Whether the values of a place were read at one moment. If not, a concurrent change can show in only some of them.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -20,11 +21,44 @@ pub enum Consistency {
     Changing,
 }
 
-/// An operation of GetValues, with its request.
-#[derive(Clone, PartialEq)]
-pub(crate) struct Read {
-    pub operation: &'static str,
-    pub request: Value,
+/// The request of an operation that GetValues has.
+pub(crate) trait Read: Operation + PartialEq {
+    /// Returns it as an item of GetValues.
+    fn item(&self) -> v1::Read;
+
+    /// Returns the response in the result of that item.
+    fn response(result: v1::ReadResult) -> Option<Self::Output>;
+}
+
+macro_rules! reads {
+    ($($member:ident: $request:ty,)+) => {
+        $(impl Read for $request {
+            fn item(&self) -> v1::Read {
+                let mut item = v1::Read::default();
+                item.$member = Some(self.clone());
+                item
+            }
+
+            fn response(result: v1::ReadResult) -> Option<Self::Output> {
+                result.$member
+            }
+        })+
+    };
+}
+
+reads! {
+    describe_parameters: ssm::DescribeParametersRequest,
+    get_parameter: ssm::GetParameterRequest,
+    get_parameter_history: ssm::GetParameterHistoryRequest,
+    get_parameter_policies: ssm::GetResourcePoliciesRequest,
+    get_parameters: ssm::GetParametersRequest,
+    get_parameters_by_path: ssm::GetParametersByPathRequest,
+    list_tags_for_resource: ssm::ListTagsForResourceRequest,
+    describe_secret: secrets::DescribeSecretRequest,
+    get_secret_policy: secrets::GetResourcePolicyRequest,
+    get_secret_value: secrets::GetSecretValueRequest,
+    list_secret_version_ids: secrets::ListSecretVersionIdsRequest,
+    list_secrets: secrets::ListSecretsRequest,
 }
 
 /// Why there is no view.
@@ -41,37 +75,49 @@ impl<E: Into<ReadError>> From<E> for NoView {
 }
 
 /// The response or the error of each read, in their order.
-pub(crate) type Results = Vec<Result<Value, CallError>>;
+pub(crate) type Results<R> = Vec<Result<<R as Operation>::Output, CallError>>;
 
 /// Returns the response of `list`, and the results of the reads that `reads_of` derives from that very response.
-pub(crate) async fn read_listed(
-    place: &Place<'_>,
-    list: &Read,
-    reads_of: impl Fn(&Value) -> Vec<Read>,
-) -> Result<(Value, Results), NoView> {
-    let mut reads = vec![list.clone()];
+pub(crate) async fn read_listed<L: Read, R: Read>(
+    api: &dyn Api,
+    list: &L,
+    reads_of: impl Fn(&L::Output) -> Vec<R>,
+) -> Result<(L::Output, Results<R>), NoView> {
+    let mut reads = Vec::new();
     for _ in 0..VIEW_ROUNDS_MAX {
-        let mut results = read(place.api, &reads).await?;
-        let listed = results.remove(0)?;
+        let items = std::iter::once(list.item()).chain(reads.iter().map(R::item)).collect();
+        let mut results = get_values(api, items).await?;
+        let listed = response_of::<L>(results.remove(0))??;
+        let results = responses_of::<R>(results)?;
+
         let needed = reads_of(&listed);
-        if needed == reads[1..] {
+        if needed == reads {
             return Ok((listed, results));
         }
-        reads.splice(1.., needed);
+        reads = needed;
     }
     Err(NoView::Fallback(Consistency::Changing))
 }
 
 /// Runs the reads on one view.
-pub(crate) async fn read(api: &dyn Api, reads: &[Read]) -> Result<Results, NoView> {
+pub(crate) async fn read<R: Read>(api: &dyn Api, reads: &[R]) -> Result<Results<R>, NoView> {
     if reads.is_empty() {
         return Ok(Vec::new());
     }
-    let request = json_reads::request(reads.iter().map(|read| (read.operation, &read.request)));
-    let request = request.ok_or(NoView::Fallback(Consistency::TooLarge))?;
+    let results = get_values(api, reads.iter().map(R::item).collect()).await?;
+    Ok(responses_of::<R>(results)?)
+}
 
-    let error = match api.send(Request::new("lockstep", "GetValues", &request)).await {
-        Ok(response) => return Ok(results_of(reads, response)?),
+/// Returns a result for each item.
+async fn get_values(api: &dyn Api, items: Vec<v1::Read>) -> Result<Vec<v1::ReadResult>, NoView> {
+    let request = v1::GetValuesRequest::default().with_reads(items);
+    if request.reads.len() > READS_MAX || Encoded::of(&request).json().len() > REQUEST_BYTES_MAX {
+        return Err(NoView::Fallback(Consistency::TooLarge));
+    }
+
+    let error = match api::call(api, &request).await {
+        Ok(response) if response.results.len() == request.reads.len() => return Ok(response.results),
+        Ok(_) => return Err(missing_result().into()),
         Err(error) => error,
     };
     let CallError::Refused { code, .. } = &error else { return Err(error.into()) };
@@ -82,19 +128,30 @@ pub(crate) async fn read(api: &dyn Api, reads: &[Read]) -> Result<Results, NoVie
     })
 }
 
-fn results_of(reads: &[Read], response: Value) -> Result<Results, ReadError> {
-    let operations = reads.iter().map(|read| read.operation);
-    json_reads::results(operations, response, |code, message| CallError::Refused { code, message })
-        .ok_or_else(|| ReadError::Invalid("the response of GetValues lacks a result".to_owned()))
+fn responses_of<R: Read>(results: Vec<v1::ReadResult>) -> Result<Results<R>, ReadError> {
+    results.into_iter().map(response_of::<R>).collect()
+}
+
+/// The inner error is that of the read.
+fn response_of<R: Read>(result: v1::ReadResult) -> Result<Result<R::Output, CallError>, ReadError> {
+    match &result.error {
+        Some(error) => Ok(Err(api::rejected(error.code(), error.message()))),
+        None => R::response(result).map(Ok).ok_or_else(missing_result),
+    }
+}
+
+fn missing_result() -> ReadError {
+    ReadError::Invalid("the response of GetValues lacks a result".to_owned())
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::Kind;
-    use crate::place::Keep;
+    use crate::place::{Keep, Place};
+    use api::Request;
     use futures::FutureExt as _;
-    use serde_json::json;
+    use serde_json::{Value, json};
     use std::sync::atomic::{AtomicUsize, Ordering};
 
     /// Has one more secret after each of the first `changes` calls. The value of each is their number.
@@ -117,7 +174,7 @@ mod tests {
                 return Ok(respond(request.operation));
             }
             if let Some(code) = self.rejection {
-                return Err(CallError::Refused { code: code.to_owned(), message: String::new() });
+                return Err(api::rejected(code, ""));
             }
 
             let reads = request.body["Reads"].as_array().unwrap();

@@ -1,7 +1,8 @@
 //! The options of the planner.
 
-use crate::{Api, CallError, Kind, Request};
-use serde_json::json;
+use crate::Kind;
+use api::{Api, CallError};
+use proto::sts::v1::GetCallerIdentityRequest;
 
 /// How a command treats its copies.
 #[derive(Debug, Clone)]
@@ -42,13 +43,9 @@ impl Home {
     /// # Errors
     /// That of GetCallerIdentity.
     pub async fn find(api: &dyn Api) -> Result<Self, CallError> {
-        let identity = api.send(Request::new("sts", "GetCallerIdentity", &json!({}))).await?;
-        let partition = identity["Arn"].as_str().and_then(|arn| arn.split(':').nth(1)).unwrap_or("aws").to_owned();
-        Ok(Self {
-            partition,
-            region: api.region().to_owned(),
-            account: identity["Account"].as_str().map(str::to_owned),
-        })
+        let identity = api::call(api, &GetCallerIdentityRequest {}).await?;
+        let partition = identity.arn().split(':').nth(1).unwrap_or("aws").to_owned();
+        Ok(Self { partition, region: api.region().to_owned(), account: identity.account })
     }
 
     /// Returns the home of an unknown account.

@@ -8,7 +8,7 @@ use super::planner::{Planner, holder};
 use super::write::Write;
 use crate::record::Record;
 use crate::resource::{Content, Version};
-use serde_json::json;
+use proto::ssm::v1::{LabelParameterVersionRequest, UnlabelParameterVersionRequest};
 
 #[derive(Default)]
 pub(super) struct Labels {
@@ -111,19 +111,23 @@ fn add_labels(planner: &mut Planner<'_>, version: &Version, number: u64) -> Resu
         let holder = holder(planner.versions(), label);
         planner.check_label(label, holder, &target)?;
         if holder != Some(target.as_str()) {
-            missing.push(label);
+            missing.push(label.clone());
         }
     }
 
-    let body = json!({"Name": planner.plan.name, "ParameterVersion": number, "Labels": missing});
-    Ok((!missing.is_empty()).then(|| Write::new("label", "LabelParameterVersion", body)))
+    let name = Some(planner.plan.name.clone());
+    let request = LabelParameterVersionRequest { name, parameter_version: Some(number.cast_signed()), labels: missing };
+    Ok((!request.labels.is_empty()).then(|| Write::new("label", request)))
 }
 
 /// Returns the write that removes the labels of the copy's `version` that no version of the source has.
 fn remove_labels(planner: &Planner<'_>, version: &Version, source: &[Version]) -> Option<Write> {
-    let lost: Vec<&String> = version.labels.iter().filter(|label| holder(source, label).is_none()).collect();
-    let body = json!({"Name": planner.plan.name, "ParameterVersion": version.number(), "Labels": lost});
-    (!lost.is_empty()).then(|| Write::new("removed label", "UnlabelParameterVersion", body))
+    let request = UnlabelParameterVersionRequest {
+        name: Some(planner.plan.name.clone()),
+        parameter_version: Some(version.number().cast_signed()),
+        labels: version.labels.iter().filter(|label| holder(source, label).is_none()).cloned().collect(),
+    };
+    (!request.labels.is_empty()).then(|| Write::new("removed label", request))
 }
 
 #[cfg(test)]

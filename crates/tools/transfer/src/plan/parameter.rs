@@ -3,12 +3,13 @@
 use super::conflict::Conflict;
 use super::numbered;
 use super::planner::{Guards, Planner, Wanted};
+use super::request::Request;
 use super::write::{Delivery, Write};
-use crate::Condition;
 use crate::limits::STANDARD_BYTES_MAX;
 use crate::note::{Fate, GuardName};
 use crate::resource::{Content, History, Tier, ValueType, Version};
-use serde_json::json;
+use api::Condition;
+use proto::ssm::v1::{ParameterTier, PutParameterRequest};
 
 /// The server validates such a version after its response, so a later write of the same batch would not find it.
 const IMAGE: &str = "aws:ec2:image";
@@ -30,8 +31,8 @@ pub(super) fn writes(
     };
 
     let mut puts = puts(planner, new, history, guards.key.named.as_deref());
-    if let (Some(last), Some(policies)) = (puts.last_mut(), parameter_policies) {
-        last.body["Policies"] = policies.into();
+    if let Some(Write { request: Request::PutParameter(last), .. }) = puts.last_mut() {
+        last.policies = parameter_policies.map(str::to_owned);
     }
     if let Some(creation) = puts.first_mut().filter(|_| planner.present.is_none()) {
         guards.tags.add_to_creation(creation);
@@ -67,38 +68,43 @@ fn puts(planner: &Planner<'_>, new: &[Version], history: History, key: Option<&s
         let Content { value, value_type, tier, data_type, allowed_pattern, description } = content;
         let size = if is_encrypted(content) { value.len() } else { value.chars().count() };
         is_advanced |= *tier == Some(Tier::Advanced) || size > STANDARD_BYTES_MAX;
-        let mut body = json!({"Name": planner.plan.name, "Value": value, "Type": value_type});
-        body["KeyId"] = json!(key.filter(|_| is_encrypted(content)));
-        body["Overwrite"] = json!(previous.map(|_| true));
-        body["Tier"] = json!(if is_advanced { Some(Tier::Advanced) } else { *tier });
+        let tier = if is_advanced { Some(ParameterTier::Advanced) } else { tier.map(|_| ParameterTier::Standard) };
+        let mut request = PutParameterRequest {
+            name: Some(planner.plan.name.clone()),
+            value: Some(value.clone()),
+            r#type: Some(value_type.in_request().into()),
+            key_id: key.filter(|_| is_encrypted(content)).map(str::to_owned),
+            overwrite: previous.map(|_| true),
+            tier: tier.map(Into::into),
+            ..Default::default()
+        };
 
         if history == History::Numbered {
-            body["DataType"] = json!(data_type);
-            body["Description"] = json!(replacing(description, previous.map(|previous| &previous.description)));
-            body["AllowedPattern"] =
-                json!(replacing(allowed_pattern, previous.map(|previous| &previous.allowed_pattern)));
+            request.data_type.clone_from(data_type);
+            request.description = replacing(description, previous.map(|previous| &previous.description));
+            request.allowed_pattern = replacing(allowed_pattern, previous.map(|previous| &previous.allowed_pattern));
         } else if previous.is_none() {
             // The source's pattern is not carried: it restricts writers, and keeps no reader out.
-            body["DataType"] = json!(data_type);
-            body["Description"] = json!(description);
+            request.data_type.clone_from(data_type);
+            request.description.clone_from(description);
         } else if !is_advanced {
             // Without a tier, the account's default could make the parameter advanced for good.
-            body["Tier"] = json!("Intelligent-Tiering");
+            request.set_tier(ParameterTier::IntelligentTiering);
         }
 
         // A creation fails by itself if the name is taken.
         let is_numbered = previous.is_some_and(|previous| writes.is_empty() || !is_image(previous));
         let condition = is_numbered.then(|| Condition::Version(previous_number.to_string()));
-        writes.push(Write::new("version", "PutParameter", body).when(condition));
+        writes.push(Write::new("version", request).when(condition));
         previous = Some(content);
     }
     writes
 }
 
 /// Returns the member of a request. A version inherits the text of the previous one, unless the request clears it.
-fn replacing<'a>(new: &'a Option<String>, previous: Option<&Option<String>>) -> Option<&'a str> {
+fn replacing(new: &Option<String>, previous: Option<&Option<String>>) -> Option<String> {
     let is_inherited = previous.is_some_and(|previous| previous.as_ref().is_some_and(|text| !text.is_empty()));
-    Some(new.as_deref().unwrap_or_default()).filter(|new| is_inherited || !new.is_empty())
+    Some(new.clone().unwrap_or_default()).filter(|new| is_inherited || !new.is_empty())
 }
 
 /// Names the type and the key that the copy's next versions lose.

@@ -4,11 +4,13 @@ use super::conflict::{Conflict, Difference};
 use super::own_arn::{self, Arns, PolicyError};
 use super::planner::Planner;
 use super::write::{Original, Write};
+use crate::Kind;
 use crate::note::{Fate, GuardName};
 use crate::record::digest;
 use crate::resource::{Guard, Policy};
-use crate::{Condition, Kind};
-use serde_json::{Value, json};
+use api::Condition;
+use proto::{secretsmanager::v1 as secrets, ssm::v1 as ssm};
+use serde_json::Value;
 
 static NO_POLICIES: Vec<Policy> = Vec::new();
 
@@ -98,13 +100,19 @@ fn put(planner: &mut Planner<'_>, original: Original, target: &Target<'_>) -> Re
         }
         // The id and the hash are the condition of this operation.
         let handle = present.and_then(|present| present.handle.as_ref());
-        let (id, hash) = handle.map(|handle| (&handle.id, &handle.hash)).unzip();
-        let body = json!({"ResourceArn": target.arn, "Policy": wanted.document, "PolicyId": id, "PolicyHash": hash});
-        return Ok(Some(Write::new("policy", "PutParameterPolicy", body)));
+        let request = ssm::PutResourcePolicyRequest {
+            resource_arn: Some(target.arn.clone()),
+            policy: Some(wanted.document),
+            policy_id: handle.map(|handle| handle.id.clone()),
+            policy_hash: handle.map(|handle| handle.hash.clone()),
+        };
+        return Ok(Some(Write::new("policy", request)));
     }
 
-    let body = json!({"SecretId": planner.plan.name, "ResourcePolicy": wanted.document});
-    let mut write = Write::new("policy", "PutSecretPolicy", body).when(target.condition());
+    let secret_id = Some(planner.plan.name.clone());
+    let request =
+        secrets::PutResourcePolicyRequest { secret_id, resource_policy: Some(wanted.document), ..Default::default() };
+    let mut write = Write::new("policy", request).when(target.condition());
     // Wildcards stand for the suffix in a Resource, but StringEquals would take them literally.
     if planner.present.is_none() && (wanted.changes_condition || !is_home_known) {
         write.unresolved = Some(original);
@@ -151,8 +159,9 @@ fn removal(planner: &mut Planner<'_>, target: &Target<'_>) -> Option<Write> {
         (Some(_), Some(_)) => planner.note(GuardName::Policy, Fate::Removed),
         (Some(_), None) => return None,
     }
-    let body = json!({"SecretId": planner.plan.name});
-    Some(Write::new("removed policy", "DeleteSecretPolicy", body).when(target.condition()))
+    let request =
+        secrets::DeleteResourcePolicyRequest { secret_id: Some(planner.plan.name.clone()), policy_name: None };
+    Some(Write::new("removed policy", request).when(target.condition()))
 }
 
 impl Target<'_> {

@@ -7,7 +7,7 @@ use super::planner::{Planner, holder};
 use super::secret::{condition, put};
 use super::write::Write;
 use crate::resource::{CURRENT, PREVIOUS, Version};
-use serde_json::json;
+use proto::secretsmanager::v1::UpdateSecretVersionStageRequest;
 
 /// A difference between the versions.
 enum Change<'a> {
@@ -36,18 +36,15 @@ pub(super) fn writes(planner: &mut Planner<'_>, source: &[Version]) -> Result<Ve
         match change {
             Change::Put { version, stages } => {
                 let content = version.content.as_ref().expect("a source reads each version that its copy lacks");
-                let mut write = put(planner, &version.id, content, current);
-                write.body["VersionStages"] = json!(stages);
-                writes.push(write);
+                writes.push(put(planner, &version.id, content, &stages, current));
                 // The first version of a secret becomes current, whatever its stages are.
                 if stages.contains(&CURRENT) || current.is_none() {
                     current = Some(&version.id);
                 }
             }
             Change::Move { stage, from, to } => {
-                let mut body = json!({"SecretId": planner.plan.name, "VersionStage": stage, "MoveToVersionId": to});
-                body["RemoveFromVersionId"] = json!(from);
-                writes.push(Write::new("stage", "UpdateSecretVersionStage", body).when(Some(condition(current))));
+                let request = move_stage(planner, stage, from, Some(to));
+                writes.push(Write::new("stage", request).when(Some(condition(current))));
                 if stage == CURRENT {
                     current = Some(to);
                 }
@@ -129,11 +126,24 @@ fn removed_stages(planner: &Planner<'_>, source: &[Version]) -> Vec<Write> {
     let mut writes = Vec::new();
     for version in planner.versions() {
         for stage in other_stages(version).filter(|stage| holder(source, stage).is_none()) {
-            let body = json!({"SecretId": planner.plan.name, "VersionStage": stage, "RemoveFromVersionId": version.id});
-            writes.push(Write::new("removed stage", "UpdateSecretVersionStage", body));
+            writes.push(Write::new("removed stage", move_stage(planner, stage, Some(&version.id), None)));
         }
     }
     writes
+}
+
+fn move_stage(
+    planner: &Planner<'_>,
+    stage: &str,
+    from: Option<&str>,
+    to: Option<&str>,
+) -> UpdateSecretVersionStageRequest {
+    UpdateSecretVersionStageRequest {
+        secret_id: Some(planner.plan.name.clone()),
+        version_stage: Some(stage.to_owned()),
+        remove_from_version_id: from.map(str::to_owned),
+        move_to_version_id: to.map(str::to_owned),
+    }
 }
 
 fn other_stages(version: &Version) -> impl Iterator<Item = &str> {

@@ -2,15 +2,18 @@
 
 use super::conflict::{Conflict, Difference};
 use super::planner::Planner;
+use super::request::Request;
 use super::write::{Plan, Write};
 use crate::Kind;
 use crate::limits::TAGS_MAX;
 use crate::note::{Fate, GuardName};
 use crate::record::digest;
 use crate::resource::{Guard, Tags};
-use serde_json::{Value, json};
+use proto::secretsmanager::v1::{TagResourceRequest, UntagResourceRequest};
+use proto::ssm::v1::{AddTagsToResourceRequest, RemoveTagsFromResourceRequest, ResourceTypeForTagging};
 
 static NO_TAGS: Tags = Tags::new();
+const PARAMETER: Option<i32> = Some(ResourceTypeForTagging::Parameter as i32);
 
 #[derive(Default)]
 pub(super) struct Changes {
@@ -76,38 +79,42 @@ fn carry(planner: &mut Planner<'_>, wanted: &Tags, present: &Tags) -> Result<Cha
 impl Changes {
     /// Moves the tags into the write that creates the copy.
     pub fn add_to_creation(&mut self, creation: &mut Write) {
-        if !self.set.is_empty() {
-            creation.body["Tags"] = list(&std::mem::take(&mut self.set));
-            creation.parts.push("tag");
+        if self.set.is_empty() {
+            return;
         }
+        let tags = std::mem::take(&mut self.set);
+        match &mut creation.request {
+            Request::PutParameter(request) => request.tags = list(&tags),
+            Request::CreateSecret(request) => request.tags = list(&tags),
+            other => unreachable!("{} creates no copy", other.operation()),
+        }
+        creation.parts.push("tag");
     }
 
     pub fn addition(&self, plan: &Plan) -> Option<Write> {
-        let members = ["AddTagsToResource", "TagResource"];
-        (!self.set.is_empty()).then(|| write(plan, "tag", members, "Tags", list(&self.set)))
+        let id = Some(plan.name.clone());
+        let request: Request = match plan.kind {
+            Kind::Parameter => {
+                AddTagsToResourceRequest { resource_type: PARAMETER, resource_id: id, tags: list(&self.set) }.into()
+            }
+            Kind::Secret => TagResourceRequest { secret_id: id, tags: list(&self.set) }.into(),
+        };
+        (!self.set.is_empty()).then(|| Write::new("tag", request))
     }
 
     pub fn removal(&self, plan: &Plan) -> Option<Write> {
-        let members = ["RemoveTagsFromResource", "UntagResource"];
-        (!self.removed.is_empty()).then(|| write(plan, "removed tag", members, "TagKeys", json!(self.removed)))
+        let id = Some(plan.name.clone());
+        let tag_keys = self.removed.clone();
+        let request: Request = match plan.kind {
+            Kind::Parameter => {
+                RemoveTagsFromResourceRequest { resource_type: PARAMETER, resource_id: id, tag_keys }.into()
+            }
+            Kind::Secret => UntagResourceRequest { secret_id: id, tag_keys }.into(),
+        };
+        (!self.removed.is_empty()).then(|| Write::new("removed tag", request))
     }
 }
 
-fn write(
-    plan: &Plan,
-    part: &'static str,
-    [of_parameter, of_secret]: [&'static str; 2],
-    member: &str,
-    list: Value,
-) -> Write {
-    match plan.kind {
-        Kind::Parameter => {
-            Write::new(part, of_parameter, json!({"ResourceType": "Parameter", "ResourceId": plan.name, member: list}))
-        }
-        Kind::Secret => Write::new(part, of_secret, json!({"SecretId": plan.name, member: list})),
-    }
-}
-
-fn list(tags: &Tags) -> Value {
-    tags.iter().map(|(key, value)| json!({"Key": key, "Value": value})).collect()
+fn list<Tag: From<(String, String)>>(tags: &Tags) -> Vec<Tag> {
+    tags.clone().into_iter().map(Tag::from).collect()
 }

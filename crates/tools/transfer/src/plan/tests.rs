@@ -57,10 +57,15 @@ fn records_after(source: &Resource) -> Records {
     plan(source, None, &Records::new(), &mode(Differences::Reject)).unwrap().record.into_iter().collect()
 }
 
+/// Returns the name of a write's member in WriteValues.
+fn member(write: &Write) -> String {
+    item_json(write.request.item()).as_object().unwrap().keys().next().unwrap().clone()
+}
+
 /// Returns the operations, or the conflict.
 fn outcome(source: &Resource, copy: Option<&Resource>, records: &Records, differences: Differences) -> String {
     match plan(source, copy, records, &mode(differences)) {
-        Ok(plan) => plan.writes.iter().map(|write| write.member).collect::<Vec<_>>().join(" "),
+        Ok(plan) => plan.writes.iter().map(member).collect::<Vec<_>>().join(" "),
         Err(conflict) => conflict.to_string(),
     }
 }
@@ -145,13 +150,13 @@ fn only_a_condition_on_its_own_arn_waits_for_the_secret() {
     let early = policy_write(format!(r#"{{"Resource": "{SOURCE_ARN}"}}"#));
     assert!(early.unresolved.is_none());
     assert_eq!(
-        early.body["ResourcePolicy"],
+        early.request.policy().unwrap(),
         r#"{"Resource": "arn:aws:secretsmanager:us-east-1:444455556666:secret:a-??????"}"#
     );
 
     let condition = |arn: &str| format!(r#"{{"StringEquals": {{"secretsmanager:SecretId": "{arn}"}}}}"#);
     let late = policy_write(condition(SOURCE_ARN));
-    assert_eq!(late.resolved(COPY_ARN).unwrap().body["ResourcePolicy"], condition(COPY_ARN));
+    assert_eq!(late.resolved(COPY_ARN).unwrap().request.policy().unwrap(), condition(COPY_ARN));
 }
 
 #[test]

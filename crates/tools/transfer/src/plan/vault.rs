@@ -25,7 +25,7 @@ pub(super) fn writes(planner: &mut Planner<'_>, source: &[Version], origin: u64)
     for version in new {
         let id = version_id(version.number(), origin);
         let content = version.content.as_ref().expect("Vault returns each version with its value");
-        writes.push(put(planner, &id, content, current.as_deref()));
+        writes.push(put(planner, &id, content, &[], current.as_deref()));
         current = Some(id);
     }
     planner.next.version = current;

@@ -1,9 +1,13 @@
 //! The result of the planner: the writes to one copy.
 
 use super::own_arn::{self, Arns, PolicyError};
+use super::request::Request;
 use crate::record::Record;
-use crate::{Condition, Kind, Note};
-use serde_json::{Value, json};
+use crate::{Kind, Note};
+use api::Condition;
+use proto::secretsmanager::v1::DeleteSecretRequest;
+use proto::ssm::v1::DeleteParameterRequest;
+use proto::values::v1;
 
 /// The writes that bring one copy up to date. It contains values, so it has no Debug.
 pub struct Plan {
@@ -35,13 +39,11 @@ pub(crate) enum Delivery {
 /// One operation with its request.
 #[derive(Clone)]
 pub(crate) struct Write {
-    /// The member of the message `Write` of WriteValues that has its request.
-    pub member: &'static str,
-    pub body: Value,
+    pub request: Request,
     pub condition: Option<Condition>,
     /// What it copies or removes, such as `version` or `removed tag`. [`Plan::summary`] counts these.
     pub parts: Vec<&'static str>,
-    /// For the policy of a new secret that has to name the secret's exact ARN. `body` then has a pattern in its place.
+    /// For the policy of a new secret that has to name the secret's exact ARN. `request` then has a pattern in its place.
     pub unresolved: Option<Original>,
 }
 
@@ -60,12 +62,13 @@ impl Plan {
     }
 
     /// Creates the plan that deletes a value, if its current version is still the expected one. A secret keeps its recovery window.
-    pub(crate) fn deletion(kind: Kind, name: &str, condition: Condition) -> Self {
+    pub(crate) fn deletion(kind: Kind, name: &str, condition: Option<Condition>) -> Self {
+        let id = Some(name.to_owned());
         let write = match kind {
-            Kind::Parameter => Write::new("deletion", "DeleteParameter", json!({"Name": name})),
-            Kind::Secret => Write::new("deletion", "DeleteSecret", json!({"SecretId": name})),
+            Kind::Parameter => Write::new("deletion", DeleteParameterRequest { name: id }),
+            Kind::Secret => Write::new("deletion", DeleteSecretRequest { secret_id: id, ..Default::default() }),
         };
-        Self { writes: vec![write.when(Some(condition))], ..Self::new(kind, name) }
+        Self { writes: vec![write.when(condition)], ..Self::new(kind, name) }
     }
 
     /// True if the copy is up to date.
@@ -77,8 +80,8 @@ impl Plan {
     /// every further version.
     pub(crate) fn in_one_write(&self) -> Vec<&Write> {
         let mut writes: Vec<&Write> = self.writes.iter().collect();
-        if writes.first().is_some_and(|first| first.member == "CreateSecret") {
-            writes.sort_by_key(|write| write.member == "PutSecretPolicy");
+        if writes.first().is_some_and(|first| matches!(first.request, Request::CreateSecret(_))) {
+            writes.sort_by_key(|write| matches!(write.request, Request::PutSecretPolicy(_)));
         }
         writes
     }
@@ -114,19 +117,13 @@ impl Plan {
 }
 
 impl Write {
-    pub fn new(part: &'static str, member: &'static str, mut body: Value) -> Self {
-        // Not every server takes `null` for an absent member.
-        body.as_object_mut().expect("a request is an object").retain(|_, member| !member.is_null());
-        Self { member, body, condition: None, parts: vec![part], unresolved: None }
+    pub fn new(part: &'static str, request: impl Into<Request>) -> Self {
+        Self { request: request.into(), condition: None, parts: vec![part], unresolved: None }
     }
 
-    /// The name of its single call. Both services have the operations on resource policies, so their members have other names.
+    /// The name of its single call.
     pub fn operation(&self) -> &'static str {
-        match self.member {
-            "PutParameterPolicy" | "PutSecretPolicy" => "PutResourcePolicy",
-            "DeleteSecretPolicy" => "DeleteResourcePolicy",
-            member => member,
-        }
+        self.request.operation()
     }
 
     #[must_use]
@@ -135,20 +132,18 @@ impl Write {
     }
 
     /// Returns it as an item of WriteValues.
-    pub fn item(&self) -> Value {
-        let mut item = json!({ self.member: self.body });
-        if let Some(condition) = &self.condition {
-            item["IfMatch"] = condition.token().into();
-        }
+    pub fn item(&self) -> v1::Write {
+        let mut item = self.request.item();
+        item.if_match = self.condition.as_ref().map(Condition::token);
         item
     }
 
     /// Returns it for the secret that has got this ARN.
     pub fn resolved(&self, arn: &str) -> Result<Self, PolicyError> {
         let mut write = Self { unresolved: None, ..self.clone() };
-        if let Some(original) = &self.unresolved {
+        if let (Some(original), Request::PutSecretPolicy(request)) = (&self.unresolved, &mut write.request) {
             let rewritten = own_arn::rewrite(&original.document, Arns { source: &original.arn, copy: arn })?;
-            write.body["ResourcePolicy"] = rewritten.document.into();
+            request.resource_policy = Some(rewritten.document);
         }
         Ok(write)
     }

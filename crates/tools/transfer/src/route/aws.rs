@@ -2,10 +2,11 @@
 
 use super::Obstacle;
 use super::listed::{Listed, MIRROR_TAG_KEY};
-use crate::describe::{Described, Reader, parameter, secret, text};
+use crate::describe::{Described, Reader, parameter, secret};
 use crate::plan::{Differences, Mode, Plan, plan};
 use crate::resource::{CURRENT, Guard, PREVIOUS, Resource, Version};
-use crate::{Api, CallError, Kind, Records};
+use crate::{Kind, Records};
+use api::Api;
 
 /// A source and the server of its copies.
 pub struct Route<'a> {
@@ -43,10 +44,7 @@ impl Route<'_> {
         copy: Described,
         records: &Records,
     ) -> Result<Plan, Obstacle> {
-        let gone = || CallError::Refused {
-            code: "ResourceNotFoundException".to_owned(),
-            message: "The source lists it, but does not return it.".to_owned(),
-        };
+        let gone = || api::rejected("ResourceNotFoundException", "The source lists it, but does not return it.");
         let source = source.map_err(Obstacle::Read)?.filter(|source| !source.is_deleted);
         let mut source = source.ok_or_else(gone).map_err(Obstacle::Read)?;
         let copy = copy.map_err(Obstacle::Read)?;
@@ -67,8 +65,8 @@ impl Route<'_> {
         for (listed, response) in listed.iter().zip(from.read(&histories).await) {
             let key = Guard::Known(parameter::keys_of_history(&response));
             let complete = |source: Resource| Resource {
-                arn: text(&listed.entry, "ARN"),
-                parameter_policies: parameter::parameter_policies(&listed.entry),
+                arn: listed.arn(),
+                parameter_policies: listed.parameter().and_then(|entry| parameter::parameter_policies(&entry.policies)),
                 policies: parameter::policies_unread(&source),
                 key,
                 ..source
@@ -152,7 +150,7 @@ async fn add_values(from: Reader<'_>, sources: &mut [Described], copies: &[Descr
         let Ok(Some(source)) = &mut sources[index] else { continue };
         let position = source.versions.iter().position(|version| version.id == id).expect("it was selected there");
         match response {
-            Ok(response) => source.versions[position].content = Some(secret::content(&response)),
+            Ok(response) => source.versions[position].content = Some(secret::content(response)),
             // A rotation labels its version before the function gives it a value.
             Err(error) if error.is("ResourceNotFound") && !source.versions[position].has(CURRENT) => {
                 source.versions.remove(position);

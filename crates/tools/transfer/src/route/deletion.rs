@@ -2,11 +2,12 @@
 
 use super::aws::Route;
 use super::listed::{Listed, MIRROR_TAG_KEY};
-use crate::describe::{secret, tags};
-use crate::plan::{Plan, Write};
+use crate::describe::{parameter, secret, split_tags};
+use crate::plan::Plan;
 use crate::resource::{Guard, Tags};
-use crate::{CallError, Condition, Kind, ReadError, Request};
-use serde_json::json;
+use crate::{Kind, ReadError};
+use api::{CallError, Condition};
+use proto::ssm::v1::GetParameterHistoryRequest;
 
 /// What becomes of a value in the destination that the source's list lacks.
 pub enum Deletion {
@@ -26,45 +27,43 @@ impl Route<'_> {
     pub async fn plan_deletion(&self, copy: &Listed, mark: &str) -> Result<Deletion, ReadError> {
         let name = copy.name.as_str();
         let is_marked = |tags: &Tags| tags.get(MIRROR_TAG_KEY).is_some_and(|value| value == mark);
-        let (write, version) = match copy.kind {
+        let version = match copy.kind {
             Kind::Parameter => {
-                let request = json!({"ResourceType": "Parameter", "ResourceId": name});
-                let response = self.to.send(Request::new("ssm", "ListTagsForResource", &request)).await?;
-                if !is_marked(&tags(&response["TagList"])) {
+                let response = api::call(self.to, &parameter::read_tags(name)).await?;
+                let (tags, _reserved) = split_tags(response.tag_list);
+                if !is_marked(&tags) {
                     return Ok(Deletion::NotOurs);
                 }
                 if self.source_has_parameter(name).await? {
                     return Ok(Deletion::SourceExists);
                 }
-                let version = copy.entry["Version"].as_u64().map(|number| number.to_string());
-                (Write::new("deletion", "DeleteParameter", json!({"Name": name})), version)
+                copy.parameter().and_then(|entry| entry.version).map(|number| number.to_string())
             }
             Kind::Secret => {
-                let request = json!({"SecretId": name});
-                let describe = Request::new("secretsmanager", "DescribeSecret", &request);
-                let described = secret::from_description(name, self.to.send(describe).await)?;
+                let request = secret::read_description(name);
+                let described = secret::from_description(name, api::call(self.to, &request).await)?;
                 let Some(own) = described.filter(|own| matches!(&own.tags, Guard::Known(tags) if is_marked(tags)))
                 else {
                     return Ok(Deletion::NotOurs);
                 };
 
                 // AWS's list of secrets lags behind.
-                let source = secret::from_description(name, self.from.send(describe).await).map_err(unconfirmed)?;
+                let source =
+                    secret::from_description(name, api::call(self.from, &request).await).map_err(unconfirmed)?;
                 if source.is_some_and(|source| !source.is_deleted) {
                     return Ok(Deletion::SourceExists);
                 }
-                (Write::new("deletion", "DeleteSecret", request), own.current().map(|current| current.id.clone()))
+                own.current().map(|current| current.id.clone())
             }
         };
-
-        let writes = vec![write.when(version.map(Condition::Version))];
-        Ok(Deletion::Planned(Box::new(Plan { writes, ..Plan::new(copy.kind, name) })))
+        Ok(Deletion::Planned(Box::new(Plan::deletion(copy.kind, name, version.map(Condition::Version)))))
     }
 
     /// A list of several pages is not that of one moment, and the deletion of a parameter is final.
     async fn source_has_parameter(&self, name: &str) -> Result<bool, ReadError> {
-        let request = json!({"Name": name, "MaxResults": 1});
-        match self.from.send(Request::new("ssm", "GetParameterHistory", &request)).await {
+        let request =
+            GetParameterHistoryRequest { name: Some(name.to_owned()), max_results: Some(1), ..Default::default() };
+        match api::call(self.from, &request).await {
             Ok(_) => Ok(true),
             // A permission that depends on a tag ends with its parameter.
             Err(error) if error.is("ParameterNotFound") || error.is("AccessDenied") => Ok(false),
@@ -80,10 +79,12 @@ fn unconfirmed(cause: CallError) -> ReadError {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::kit::{Mock, rejected};
+    use crate::kit::Mock;
     use crate::plan::{Differences, Home, Mode};
+    use crate::route::listed::Entry;
+    use api::rejected;
     use futures::FutureExt as _;
-    use serde_json::Value;
+    use serde_json::json;
 
     /// A cluster's lists never lag, so this needs a mock.
     #[test]
@@ -104,7 +105,7 @@ mod tests {
             let mode = Mode { differences: Differences::Revert, key: None, home: Home::in_region("us-east-1") };
             let route = Route { from: &from, to: &to, mode };
 
-            let copy = Listed { kind, name: "app/a".to_owned(), entry: Value::Null };
+            let copy = Listed { kind, name: "app/a".to_owned(), entry: Entry::Secret(Box::default()) };
             let deletion = route.plan_deletion(&copy, "true").now_or_never().unwrap().ok();
             assert_eq!(deletion.map(|deletion| matches!(deletion, Deletion::Planned(_))), is_deleted, "{response:?}");
         }

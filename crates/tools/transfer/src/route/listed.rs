@@ -1,9 +1,14 @@
 //! Lists the parameters below a path, or the secrets with a prefix.
 
-use crate::describe::{all_pages, text};
+use crate::Kind;
+use crate::describe::non_empty;
+use crate::limits::PAGE_ENTRIES;
+use crate::place::parameters::path_filter;
+use crate::place::secrets::prefix_filter;
 use crate::record::region_and_account;
-use crate::{Api, CallError, Kind};
-use serde_json::{Value, json};
+use api::{Api, CallError};
+use proto::secretsmanager::v1::{ListSecretsRequest, SecretListEntry};
+use proto::ssm::v1::{DescribeParametersRequest, ParameterMetadata};
 
 /// The tag of every copy that a mirror makes. Its value names the source.
 pub(super) const MIRROR_TAG_KEY: &str = "lockstep:mirror";
@@ -15,10 +20,25 @@ pub struct Listed {
     pub kind: Kind,
     /// Its full name.
     pub name: String,
-    pub(super) entry: Value,
+    pub(super) entry: Entry,
+}
+
+/// What the list shows.
+#[derive(Debug, Clone, PartialEq)]
+pub(super) enum Entry {
+    Parameter(Box<ParameterMetadata>),
+    Secret(Box<SecretListEntry>),
 }
 
 impl Listed {
+    fn of_parameter(entry: ParameterMetadata) -> Self {
+        Self { kind: Kind::Parameter, name: entry.name().to_owned(), entry: Entry::Parameter(Box::new(entry)) }
+    }
+
+    fn of_secret(entry: SecretListEntry) -> Self {
+        Self { kind: Kind::Secret, name: entry.name().to_owned(), entry: Entry::Secret(Box::new(entry)) }
+    }
+
     /// Names it for people: `parameter /app/db`.
     pub fn subject(&self) -> String {
         format!("{} {}", self.kind.name(), self.name)
@@ -33,7 +53,22 @@ impl Listed {
     /// another one made.
     pub fn mirror_mark(&self) -> String {
         // The value of a parameter's tag cannot be empty.
-        region_and_account(self.entry["ARN"].as_str()).unwrap_or_else(|| "true".to_owned())
+        region_and_account(self.arn().as_deref()).unwrap_or_else(|| "true".to_owned())
+    }
+
+    pub(super) fn arn(&self) -> Option<String> {
+        match &self.entry {
+            Entry::Parameter(entry) => non_empty(entry.arn.clone()),
+            Entry::Secret(entry) => non_empty(entry.arn.clone()),
+        }
+    }
+
+    /// `None` for a secret.
+    pub(super) fn parameter(&self) -> Option<&ParameterMetadata> {
+        match &self.entry {
+            Entry::Parameter(entry) => Some(entry),
+            Entry::Secret(_) => None,
+        }
     }
 }
 
@@ -42,21 +77,22 @@ impl Listed {
 /// # Errors
 /// If the server rejects the list.
 pub async fn list(api: &dyn Api, kind: Kind, within: Option<&str>) -> Result<Vec<Listed>, CallError> {
-    let request = match (kind, within) {
-        (_, None) => json!({}),
-        (Kind::Parameter, Some(path)) => {
-            json!({ "ParameterFilters": [{ "Key": "Path", "Option": "Recursive", "Values": [path] }] })
+    let max_results = Some(PAGE_ENTRIES);
+    let mut listed: Vec<Listed> = match kind {
+        Kind::Parameter => {
+            let parameter_filters = within.map(path_filter).into_iter().collect();
+            let request = DescribeParametersRequest { parameter_filters, max_results, ..Default::default() };
+            let entries = api::pages(api, request).all(|page| page.parameters).await?;
+            entries.into_iter().map(Listed::of_parameter).collect()
         }
-        (Kind::Secret, Some(prefix)) => json!({ "Filters": [{ "Key": "name", "Values": [prefix] }] }),
+        Kind::Secret => {
+            let filters = within.map(prefix_filter).into_iter().collect();
+            let request = ListSecretsRequest { filters, max_results, ..Default::default() };
+            let entries = api::pages(api, request).all(|page| page.secret_list).await?;
+            entries.into_iter().map(Listed::of_secret).collect()
+        }
     };
-    let entries = match kind {
-        Kind::Parameter => all_pages(api, "ssm", "DescribeParameters", request).await?["Parameters"].take(),
-        Kind::Secret => all_pages(api, "secretsmanager", "ListSecrets", request).await?["SecretList"].take(),
-    };
-    let Value::Array(entries) = entries else { return Ok(Vec::new()) };
 
-    let named = |entry: Value| Listed { kind, name: text(&entry, "Name").unwrap_or_default(), entry };
-    let mut listed: Vec<Listed> = entries.into_iter().map(named).collect();
     // The server's filter for secrets ignores some characters, so check the prefix again.
     listed.retain(|listed| kind == Kind::Parameter || within.is_none_or(|prefix| listed.name.starts_with(prefix)));
     listed.sort_by(|one, other| one.name.cmp(&other.name));
@@ -69,8 +105,9 @@ mod tests {
 
     #[test]
     fn a_mark_names_the_region_and_the_account() {
-        let mark =
-            |arn: &str| Listed { kind: Kind::Secret, name: String::new(), entry: json!({"ARN": arn}) }.mirror_mark();
+        let mark = |arn: &str| {
+            Listed::of_secret(SecretListEntry { arn: Some(arn.into()), ..Default::default() }).mirror_mark()
+        };
         assert_eq!(mark("arn:aws:ssm:eu-west-1:111122223333:parameter/a"), "eu-west-1:111122223333");
         assert_eq!(mark("arn:aws:secretsmanager:eu-west-1:444455556666:secret:a-AbCdEf"), "eu-west-1:444455556666");
         assert_eq!(mark(""), "true");

@@ -12,8 +12,8 @@ pub use deletion::Deletion;
 pub use listed::{Listed, list};
 pub use vault::{FromVault, from_vault};
 
-use crate::CallError;
 use crate::plan::Conflict;
+use api::CallError;
 
 /// Why a value has no plan.
 #[derive(Debug, Clone)]

@@ -1,12 +1,13 @@
 //! Vault as a source. The program reads its secrets, and this reads their copies.
 
 use super::Obstacle;
+use crate::Records;
 use crate::describe::{Described, Reader, secret};
 use crate::limits::TAGS_MAX;
 use crate::plan::vault::successors;
 use crate::plan::{Mode, Plan, plan};
 use crate::resource::{Guard, History, Resource};
-use crate::{Api, Records};
+use api::Api;
 
 /// The plan for one secret of Vault.
 pub struct FromVault {

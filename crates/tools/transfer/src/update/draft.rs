@@ -10,7 +10,8 @@ use crate::note::Fate;
 use crate::place::{Contents, Entry, Layout, Place, Write, members};
 use crate::plan::{Conflict, Differences, Mode, Plan, plan};
 use crate::resource::{History, Resource, Version};
-use crate::{Condition, Note, Records};
+use crate::{Note, Records};
+use api::Condition;
 use std::collections::{BTreeMap, BTreeSet};
 
 const REMEDIES: &str = "--overwrite replaces it, and --skip-existing keeps it";
@@ -99,7 +100,11 @@ impl Draft<'_, '_> {
 
     fn add_removal(&mut self, Removed { name, condition }: &Removed) {
         if self.place.layout != Layout::Members {
-            self.job.plans.push(Plan::deletion(self.place.kind(), &self.place.full_name(name), condition.clone()));
+            self.job.plans.push(Plan::deletion(
+                self.place.kind(),
+                &self.place.full_name(name),
+                Some(condition.clone()),
+            ));
             self.job.is_one_write = true;
         }
 

@@ -4,8 +4,8 @@ use super::draft::{Goal, Removed, Wanted};
 use super::import::{json_kind, kept_type};
 use super::job::Action;
 use super::seen::{Present, Seen};
-use crate::Condition;
 use crate::place::{Entry, Layout, Place, ValueType};
+use api::Condition;
 
 /// What a user does with one name. It can contain a value, so it has no Debug.
 pub struct Edit<'a> {

@@ -5,8 +5,10 @@ use crate::note::{Fate, GuardName};
 use crate::place::{Contents, Entry, Layout, Place};
 use crate::plan::Home;
 use crate::resource::{CURRENT, Content, Guard, History, Resource, ValueType, Version, customer_key};
-use crate::{CallError, Error, Kind, Note, ReadError};
-use serde_json::json;
+use crate::{Error, Kind, Note, ReadError};
+use api::CallError;
+use proto::kms::v1::DescribeKeyRequest;
+use proto::secretsmanager::v1::DescribeSecretRequest;
 use std::collections::BTreeMap;
 
 /// Values by their names within their place. A JSON secret has the empty name.
@@ -59,8 +61,9 @@ impl Guards {
             }
 
             if !arns.contains_key(key.as_str()) {
-                let arn = match from.call("kms", "DescribeKey", &json!({"KeyId": key})).await {
-                    Ok(response) => response["KeyMetadata"]["Arn"].as_str().map(str::to_owned),
+                let request = DescribeKeyRequest { key_id: Some(key.clone()), ..Default::default() };
+                let arn = match api::call(from.api, &request).await {
+                    Ok(response) => response.key_metadata.and_then(|metadata| metadata.arn),
                     Err(error) if error.is("AccessDenied") => None,
                     Err(cause) => return Err(failed(from, ReadError::Value { name: key.clone(), cause })),
                 };
@@ -131,7 +134,7 @@ pub(super) fn content_of(entry: &Entry) -> Content {
     Content { value, value_type, tier, data_type, allowed_pattern, description }
 }
 
-fn add_description(value: &mut Resource, response: Response) -> Result<(), CallError> {
+fn add_description(value: &mut Resource, response: Response<DescribeSecretRequest>) -> Result<(), CallError> {
     let Some(Resource { arn, key, tags, reserved_tags, is_replicated, .. }) =
         secret::from_description(&value.name, response)?
     else {

@@ -3,7 +3,8 @@
 use crate::execute::{AfterFailure, Destination, Outcome};
 use crate::plan::{Delivery, Plan};
 use crate::resource::{Tier, ValueType};
-use crate::{Api, CallError, Error, Note, Progress};
+use crate::{Error, Note, Progress};
+use api::{Api, CallError};
 use serde::Serialize;
 
 /// A planned update. Each write is conditional on the version that was read.

@@ -1,8 +1,9 @@
 //! Finds the values that a destination has and its source lacks. A source that may be incomplete deletes nothing.
 
 use super::draft::{Removed, Wanted};
+use crate::Error;
 use crate::place::{Consistency, Contents, Layout, Place};
-use crate::{Condition, Error};
+use api::Condition;
 use std::collections::BTreeSet;
 
 /// Returns the values of `current` that are not among `kept`.

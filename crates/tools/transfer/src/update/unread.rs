@@ -3,6 +3,8 @@
 use super::job::{Action, Job};
 use crate::Error;
 use crate::place::Place;
+use crate::plan::Request;
+use proto::ssm::v1::{ParameterTier, ParameterType};
 use std::collections::BTreeSet;
 
 impl Job<'_> {
@@ -17,23 +19,23 @@ impl Job<'_> {
         let has_dry_run = destination.has_batches();
 
         for plan in &mut self.plans {
-            let body = plan.writes[0].body.as_object_mut().expect("a request is an object");
-            let is_encrypted = body["Type"] == "SecureString";
+            let Request::PutParameter(request) = &mut plan.writes[0].request else { continue };
+            let is_encrypted = request.r#type() == ParameterType::SecureString;
             // The write of a SecureString that names no key is the same whether it exists or not.
-            let is_same = is_encrypted && !body.contains_key("KeyId");
+            let is_same = is_encrypted && request.key_id.is_none();
             let replaces = if has_dry_run { existing.contains(&plan.name) } else { is_same };
             if !replaces {
                 continue;
             }
 
             // The key is that of new parameters. An existing one keeps its own, on which a Deny may depend.
-            body.shift_remove("KeyId");
+            request.key_id = None;
             if !is_encrypted {
-                body.shift_remove("Type");
+                request.r#type = None;
             }
-            body.insert("Overwrite".to_owned(), true.into());
+            request.overwrite = Some(true);
             // Without a tier, the account's default could make the parameter advanced for good.
-            body.entry("Tier").or_insert("Intelligent-Tiering".into());
+            request.tier.get_or_insert(ParameterTier::IntelligentTiering.into());
         }
         self.mark(place, &existing, Action::Update);
         Ok(())
