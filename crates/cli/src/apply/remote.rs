@@ -41,7 +41,7 @@ impl Api for Remote {
             false => self
                 .access
                 .client(request.region, &self.account)
-                .map_err(|cause| CallError::Transient(cause.to_string()))?,
+                .map_err(|cause| CallError::NoAnswer(cause.to_string()))?,
         };
 
         // These operations need REST or the maps of AWS Query. `Client::call` supports neither, so they use gRPC.
@@ -68,10 +68,7 @@ impl Api for Remote {
             UpdateResourceShareRequest update_resource_share,
         );
 
-        client.call(request.service, request.operation, &request.body).await.map_err(|cause| match cause {
-            client::CallError::Refused { code, message } => CallError::Rejected { code, message },
-            client::CallError::NoAnswer(cause) => CallError::Transient(cause),
-        })
+        client.call(request.service, request.operation, &request.body).await
     }
 
     async fn pause(&self, duration: Duration) {
@@ -84,12 +81,12 @@ fn invalid(cause: proto::Unreadable) -> CallError {
         proto::Unreadable::Malformed(text) => text.to_string(),
         proto::Unreadable::Invalid(invalid) => invalid.to_string(),
     };
-    CallError::Rejected { code: "ValidationException".to_owned(), message }
+    CallError::Refused { code: "ValidationException".to_owned(), message }
 }
 
 fn rejected(status: Status) -> CallError {
     match status.code() {
-        Code::Unavailable => CallError::Transient(status.message().to_owned()),
-        code => CallError::Rejected { code: format!("{code:?}"), message: status.message().to_owned() },
+        Code::Unavailable => CallError::NoAnswer(status.message().to_owned()),
+        code => CallError::Refused { code: format!("{code:?}"), message: status.message().to_owned() },
     }
 }

@@ -165,12 +165,12 @@ impl InProcessApi {
         let view = self.service.host.read().await.map_err(|cause| to_call_error(cause.into()))?;
         if step.origin.as_ref().is_some_and(|origin| self.service.host.authority.rights(&*view, origin).is_none()) {
             let message = "The credentials that started this operation were revoked.".to_owned();
-            return Err(CallError::Rejected { code: "UnrecognizedClientException".to_owned(), message });
+            return Err(CallError::Refused { code: "UnrecognizedClientException".to_owned(), message });
         }
 
         let record = tables::stack(&*view, &self.actor.caller.account, &step.stack_id);
         let is_current = record.is_some_and(|record| record.revision == step.revision);
-        if is_current { Ok(()) } else { Err(CallError::Transient("the stack has changed".to_owned())) }
+        if is_current { Ok(()) } else { Err(CallError::NoAnswer("the stack has changed".to_owned())) }
     }
 }
 
@@ -235,7 +235,7 @@ impl Api for InProcessApi {
 
 fn to_call_error(fault: Fault) -> CallError {
     match fault.kind == FaultKind::Unavailable || fault.code.starts_with("Throttling") {
-        true => CallError::Transient(fault.message),
-        false => CallError::Rejected { code: fault.code.to_owned(), message: fault.message },
+        true => CallError::NoAnswer(fault.message),
+        false => CallError::Refused { code: fault.code.to_owned(), message: fault.message },
     }
 }

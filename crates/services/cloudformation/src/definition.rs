@@ -278,7 +278,7 @@ impl CloudFormation {
 /// The error for a failed read from Parameter Store.
 fn parameter_store_error(cause: anyhow::Error) -> StackError {
     match cause.downcast_ref() {
-        Some(CallError::Transient(cause)) => StackError::Internal { cause: cause.clone() },
+        Some(CallError::NoAnswer(cause)) => StackError::Internal { cause: cause.clone() },
         _ => StackError::Invalid(format!("Unable to fetch parameters from parameter store: {cause:#}")),
     }
 }

@@ -126,16 +126,16 @@ impl Account {
     /// Calls an operation.
     ///
     /// # Errors
-    /// A [`CallError`] with the name of the operation.
+    /// That of the call, with the name of the operation. It is a [`CallError`] unless it has no message.
     pub async fn call(&self, service: &str, operation: &str, request: Value) -> Result<Value> {
-        self.send(service, operation, request).await.with_context(|| format!("{service} {operation}"))
+        self.send(service, operation, request).await.map_err(failure).with_context(|| format!("{service} {operation}"))
     }
 
     /// As [`Self::call`]. Returns `None` if the resource does not exist.
     pub(crate) async fn find(&self, service: &str, operation: &str, request: Value) -> Result<Option<Value>> {
         match self.send(service, operation, request).await {
             Err(error) if NOT_FOUND.iter().any(|code| error.is(code)) => Ok(None),
-            response => response.map(Some).with_context(|| format!("{service} {operation}")),
+            response => response.map(Some).map_err(failure).with_context(|| format!("{service} {operation}")),
         }
     }
 
@@ -192,9 +192,24 @@ impl Account {
     }
 }
 
+/// A rejection without a message, such as `ParameterNotFound`. It shows only its code, where [`CallError`] would end with a colon.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+struct BareCode(String);
+
+/// Returns the error of a call as stack events show it.
+pub(crate) fn failure(cause: CallError) -> anyhow::Error {
+    match cause {
+        CallError::Refused { code, message } if message.is_empty() => BareCode(code).into(),
+        cause => cause.into(),
+    }
+}
+
 /// True if a call was rejected with one of these codes.
 pub(crate) fn has_code(error: &anyhow::Error, codes: &[&str]) -> bool {
-    error.downcast_ref::<CallError>().is_some_and(|error| codes.iter().any(|code| error.is(code)))
+    let bare = error.downcast_ref().map(|BareCode(code)| api::rejected(code, ""));
+    let cause = error.downcast_ref::<CallError>().or(bare.as_ref());
+    cause.is_some_and(|cause| codes.iter().any(|code| cause.is(code)))
 }
 
 /// Returns `None` if the caller lacks the permission.
@@ -223,5 +238,19 @@ pub fn partition(region: &str) -> &'static str {
         region if region.starts_with("cn-") => "aws-cn",
         region if region.starts_with("us-gov-") => "aws-us-gov",
         _ => "aws",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_failure_without_a_message_shows_only_its_code() {
+        for (message, expected) in [("", "call: NotFound"), ("m", "call: NotFound: m")] {
+            let error = failure(api::rejected("NotFound", message)).context("call");
+            assert_eq!(format!("{error:#}"), expected);
+            assert!(has_code(&error, &["NotFound"]) && !has_code(&error, &["AccessDenied"]));
+        }
     }
 }

@@ -1,6 +1,7 @@
 //! The interface through which this crate calls a cluster's API.
 
 use crate::Protection;
+use api::CallError;
 use async_trait::async_trait;
 use serde_json::Value;
 use std::time::Duration;
@@ -8,7 +9,8 @@ use std::time::Duration;
 /// Makes calls with the credentials of one account.
 #[async_trait]
 pub trait Api: Send + Sync {
-    /// Calls an operation. The request and the response are AWS JSON, whatever the protocol of the service.
+    /// Calls an operation. The request and the response are AWS JSON, whatever the protocol of the service. A later attempt can
+    /// succeed after [`CallError::NoAnswer`].
     async fn call(&self, request: Request<'_>) -> Result<Value, CallError>;
 
     /// True if an earlier attempt's call of [`Effect::Creation`] to this service has taken effect.
@@ -56,27 +58,4 @@ pub enum Effect {
     Write,
     /// It creates the resource of a step. Every attempt at the step must get the outcome of the first one.
     Creation,
-}
-
-/// Why a call has no response.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum CallError {
-    /// An error of AWS's API.
-    #[error("{code}{}{message}", if message.is_empty() { "" } else { ": " })]
-    Rejected {
-        /// Such as `ResourceNotFoundException`.
-        code: String,
-        /// It may be empty.
-        message: String,
-    },
-    /// A later attempt can succeed. This one may have taken effect.
-    #[error("{0}")]
-    Transient(String),
-}
-
-impl CallError {
-    /// True for this code, with or without `Exception`.
-    pub fn is(&self, plain_code: &str) -> bool {
-        matches!(self, Self::Rejected { code, .. } if code.trim_end_matches("Exception") == plain_code)
-    }
 }

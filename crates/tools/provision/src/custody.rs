@@ -61,7 +61,7 @@ impl Change<'_> {
     /// The protection for a write that names this key.
     async fn under_key(&self, account: &Account, key_name: &str) -> Result<Protection> {
         let live = read(account, self.physical, Some(key_name)).await?.unwrap_or_default();
-        ensure!(live.current == self.live.current, CallError::Transient("the value has just changed".to_owned()));
+        ensure!(live.current == self.live.current, CallError::NoAnswer("the value has just changed".to_owned()));
         Ok(live)
     }
 
@@ -286,7 +286,7 @@ impl Custody<'_> {
 async fn parameter_value(account: &Account, name: &str) -> Result<Option<Value>> {
     match account.send("ssm", "GetParameter", json!({ "Name": name, "WithDecryption": true })).await {
         Ok(mut response) => Ok(Some(response["Parameter"]["Value"].take())),
-        Err(CallError::Rejected { .. }) => Ok(None),
+        Err(CallError::Refused { .. }) => Ok(None),
         Err(cause) => Err(cause.into()),
     }
 }

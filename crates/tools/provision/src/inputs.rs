@@ -1,5 +1,6 @@
 //! Reads what a template takes from a cluster: parameters of Parameter Store, exports and dynamic references.
 
+use crate::account::failure;
 use crate::{Account, partition};
 use anyhow::{Context as _, Result, anyhow, ensure};
 use proto::reference::Reference;
@@ -110,6 +111,6 @@ async fn value_of(account: &Account, text: &str) -> Result<String> {
     let reference =
         Reference::parse(inner).context("this is no dynamic reference")?.map_err(|reason| anyhow!(reason))?;
     let (service, operation, request) = reference.request();
-    let response = account.send(service, operation, request).await?;
+    let response = account.send(service, operation, request).await.map_err(failure)?;
     Ok(reference.value(response).map_err(|reason| anyhow!(reason))?.to_string())
 }

@@ -16,8 +16,9 @@ mod protection;
 mod resources;
 mod settings;
 
+pub use ::api::CallError;
 pub use account::{Account, partition};
-pub use api::{Api, CallError, Effect, Request};
+pub use api::{Api, Effect, Request};
 pub use inputs::{environment, resolve, resolve_public};
 pub use physical::Physical;
 pub use plan::Plan;

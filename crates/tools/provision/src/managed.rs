@@ -53,7 +53,7 @@ pub async fn inspect(
         // The key must be that of the value which was found.
         let after = custody::read(account, next, None).await?;
         let is_unchanged = after.is_some_and(|after| after.current == protection.current);
-        ensure!(is_unchanged, CallError::Transient("the value has just changed".to_owned()));
+        ensure!(is_unchanged, CallError::NoAnswer("the value has just changed".to_owned()));
         prior.record_value(wanted, next, &found, protection);
     }
 

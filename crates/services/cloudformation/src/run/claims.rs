@@ -60,7 +60,7 @@ impl Run {
         let own = is_replacement.then_some((own_id, &mut task.slot));
         for (id, slot) in self.slots.iter_mut().chain(own) {
             if invalidate(slot, &exclusive) {
-                let view = self.service.host.read().await.map_err(|cause| CallError::Transient(cause.to_string()))?;
+                let view = self.service.host.read().await.map_err(|cause| CallError::NoAnswer(cause.to_string()))?;
                 let mut prior: Prior = self.draft.get(&*view, id)?.unwrap_or_default();
                 prior.record_documents(existing);
                 self.draft.put(id, &prior)?;

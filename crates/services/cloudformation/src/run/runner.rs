@@ -184,7 +184,7 @@ impl Run {
 
     /// Ends the run if a later attempt at the step can succeed.
     pub(super) fn pause_if_retryable(&mut self, cause: &anyhow::Error) -> Result<(), Pause> {
-        let is_transient = matches!(cause.downcast_ref(), Some(CallError::Transient(_)));
+        let is_transient = matches!(cause.downcast_ref(), Some(CallError::NoAnswer(_)));
         if is_transient && self.step_age() < RETRY_MILLIS_MAX { Err(Pause::For(0)) } else { Ok(()) }
     }
 

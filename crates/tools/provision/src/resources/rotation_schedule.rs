@@ -3,6 +3,7 @@
 //! <https://docs.aws.amazon.com/AWSCloudFormation/latest/TemplateReference/aws-resource-secretsmanager-rotationschedule.html>
 
 use super::{members, with};
+use crate::account::failure;
 use crate::{Account, CallError, Physical};
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
@@ -49,10 +50,10 @@ pub(super) async fn put(account: &Account, wanted: &Wanted<'_>, secret: &str) ->
     // Wait for a running rotation: a rollback can directly follow the update that has begun one.
     for _ in 1..ATTEMPTS {
         match account.send("secretsmanager", "RotateSecret", request.clone()).await {
-            Err(CallError::Rejected { message, .. }) if message.starts_with(ROTATION_IN_PROGRESS) => {
+            Err(CallError::Refused { message, .. }) if message.starts_with(ROTATION_IN_PROGRESS) => {
                 account.pause(PAUSE).await
             }
-            result => return result.map(|_| Attributes::new()).context("secretsmanager RotateSecret"),
+            result => return result.map(|_| Attributes::new()).map_err(failure).context("secretsmanager RotateSecret"),
         }
     }
 
