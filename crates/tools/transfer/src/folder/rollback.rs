@@ -237,7 +237,7 @@ mod tests {
 
     #[async_trait::async_trait]
     impl Api for Folder {
-        async fn call(&self, request: Request<'_>) -> Result<Value, CallError> {
+        async fn send(&self, request: Request<'_>) -> Result<Value, CallError> {
             let reads = request.body["Reads"].as_array().unwrap().iter().flat_map(|read| read.as_object().unwrap());
             let results = reads.map(|(operation, request)| json!({operation: self.respond(operation, request)}));
             Ok(json!({"Results": results.collect::<Value>()}))
