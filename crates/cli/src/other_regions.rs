@@ -1,22 +1,16 @@
 //! Tells whether a revocation has reached the other Regions that share the identities.
 
 use crate::output;
-use crate::server::Server;
 pub use access_grants::OtherRegion;
 use access_grants::ask_other_regions;
 use client::Client;
 use std::process::ExitCode;
 use std::time::Duration;
-use transfer::CallError;
 
 /// The exit code while another Region may lack a revocation.
 const UNCONFIRMED: u8 = 3;
 /// The longest that the question before a revocation delays it.
 const QUESTION_TIMEOUT: Duration = Duration::from_secs(2);
-
-async fn ask(client: &Client) -> Result<Vec<OtherRegion>, CallError> {
-    ask_other_regions(&Server::Cluster(client.clone())).await
-}
 
 /// Reports a revocation. It begins before the change, because callers who revoke their own session cannot ask afterwards.
 pub(crate) struct Confirmation<'a> {
@@ -27,7 +21,7 @@ pub(crate) struct Confirmation<'a> {
 
 impl<'a> Confirmation<'a> {
     pub(crate) async fn begin(client: &'a Client) -> Self {
-        let has_none_to_ask = match tokio::time::timeout(QUESTION_TIMEOUT, ask(client)).await {
+        let has_none_to_ask = match tokio::time::timeout(QUESTION_TIMEOUT, ask_other_regions(client)).await {
             Ok(Ok(regions)) => regions.is_empty(),
             Ok(Err(cause)) => cause.is("UnknownOperation"),
             Err(_elapsed) => false,
@@ -37,7 +31,7 @@ impl<'a> Confirmation<'a> {
 
     /// Prints where the revocation has arrived, and returns the command's exit code.
     pub(crate) async fn report(self) -> ExitCode {
-        let is_doubtful = match ask(self.client).await {
+        let is_doubtful = match ask_other_regions(self.client).await {
             Ok(regions) => {
                 regions.iter().for_each(|region| output::note(&region.describe()));
                 regions.iter().any(|region| region.doubt.is_some())

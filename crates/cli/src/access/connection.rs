@@ -1,7 +1,6 @@
 //! What the commands give to the crate `access-grants`: the caller's account, and their options in its terms.
 
 use crate::args::{self, AccessChange, Caller};
-use crate::server::Server;
 use access_grants::{Account, Grant, Grantee, Permission};
 use anyhow::Result;
 use client::Client;
@@ -17,7 +16,7 @@ pub(super) struct Connection {
 impl Connection {
     pub async fn of(caller: &Caller) -> Result<Self> {
         let client = caller.client()?;
-        let account = Account::of(Arc::new(Server::Cluster(client.clone()))).await?;
+        let account = Account::of(Arc::new(client.clone())).await?;
         Ok(Self { client, account })
     }
 }

@@ -1,9 +1,10 @@
 //! The file of `grant --credentials-out`. It is never replaced, because it may hold the only copy of another access key.
 
 use crate::files::Replacement;
-use access_grants::{Account, text};
+use access_grants::Account;
 use anyhow::{Context as _, Result, ensure};
-use serde_json::json;
+use api::required;
+use proto::iam::v1::{CreateAccessKeyRequest, DeleteAccessKeyRequest};
 use std::io::Write as _;
 use std::path::Path;
 
@@ -27,15 +28,17 @@ impl<'a> CredentialsFile<'a> {
 
     /// Creates an access key, and writes it as the default profile.
     pub async fn write_new_key(mut self, account: &Account, user: &str) -> Result<()> {
-        let response = account.iam("CreateAccessKey", json!({"UserName": user})).await?;
-        let id = text(&response["AccessKey"]["AccessKeyId"]);
-        let secret = text(&response["AccessKey"]["SecretAccessKey"]);
+        let user_name = Some(user.to_owned());
+        let response = account.call(&CreateAccessKeyRequest { user_name: user_name.clone() }).await?;
+        let key = required(response.access_key, "AccessKey")?;
+        let id = required(key.access_key_id, "AccessKeyId")?;
+        let secret = required(key.secret_access_key, "SecretAccessKey")?;
 
         let written = writeln!(self.file, "[default]\naws_access_key_id = {id}\naws_secret_access_key = {secret}");
         let written = written.with_context(|| format!("failed to write {}", self.path.display()));
         let written = written.and_then(|()| self.file.commit());
         if written.is_err() {
-            let deleted = account.iam("DeleteAccessKey", json!({"UserName": user, "AccessKeyId": id})).await;
+            let deleted = account.call(&DeleteAccessKeyRequest { user_name, access_key_id: Some(id.clone()) }).await;
             deleted.with_context(|| format!("failed to save the access key {id}, and then to delete it"))?;
         }
         written

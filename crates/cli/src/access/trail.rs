@@ -2,16 +2,17 @@
 
 use super::connection::Connection;
 use crate::progress;
-use crate::values::pages;
-use access_grants::{LOST_RECORDS, entries, is_word, text};
+use access_grants::{LOST_RECORDS, is_word};
 use access_history::{
     AGE_SECONDS_MAX, Activity, History, Person, Record, Search, Source, Stored, Term, ValueKind, Versions,
 };
 use anyhow::{Context as _, Result};
 use client::{CallError, Client};
 use jiff::Timestamp;
+use proto::cloudtrail::v1::{LookupAttribute, LookupAttributeKey, LookupEventsRequest, LookupEventsResponse};
+use proto::secretsmanager::v1::ListSecretVersionIdsRequest;
 use proto::sign_in::v1::ListSignedInPeopleRequest;
-use serde_json::{Value, json};
+use proto::ssm::v1::{DescribeParametersRequest, ParameterMetadata};
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 /// The precision of [`beginning`]. It takes up to 17 requests, of which an account may send two a second.
@@ -67,15 +68,19 @@ async fn visit_calls(client: &Client, names: BTreeSet<String>, activity: &mut Ac
         let mut visited = HashSet::new();
         for term in search.terms() {
             let (key, value) = match &term {
-                Term::Name(name) => ("Username", name.as_str()),
+                Term::Name(name) => (LookupAttributeKey::Username, name.as_str()),
                 Term::AccessKey(key) if searched_keys.contains(key) => continue,
-                Term::AccessKey(key) => ("AccessKeyId", key.as_str()),
-                Term::Operation(name) => ("EventName", *name),
+                Term::AccessKey(key) => (LookupAttributeKey::AccessKeyId, key.as_str()),
+                Term::Operation(name) => (LookupAttributeKey::EventName, *name),
                 Term::Id(_) => unreachable!("a search by LookupEvents has no ids"),
             };
-            let request = json!({"LookupAttributes": [{"AttributeKey": key, "AttributeValue": value}]});
-            let mut lookup = Lookup::new(client, request);
-            while let Some(records) = lookup.next_page().await? {
+            let attribute =
+                LookupAttribute { attribute_key: Some(key.into()), attribute_value: Some(value.to_owned()) };
+            let request = LookupEventsRequest { lookup_attributes: vec![attribute], ..Default::default() };
+            let mut pages = api::pages(client, request);
+            while let Some(page) = pages.next().await? {
+                losses.extend(pages.audit_loss().map(str::to_owned));
+                let records = parse_records(&page)?;
                 for record in records.iter().filter(|record| visited.insert(record.id())) {
                     search.visit(record, activity);
                 }
@@ -83,7 +88,6 @@ async fn visit_calls(client: &Client, names: BTreeSet<String>, activity: &mut Ac
                     searched_keys.extend(records.iter().filter_map(Record::access_key_id).map(str::to_owned));
                 }
             }
-            losses.extend(lookup.losses);
         }
         if !search.next_round() {
             return Ok(losses);
@@ -112,26 +116,27 @@ async fn stored_values(connection: &Connection, activity: &Activity) -> BTreeMap
 }
 
 async fn stored_parameters(client: &Client) -> Result<BTreeMap<String, Stored>, CallError> {
-    let listed = pages(client, ["ssm", "DescribeParameters", "Parameters"], json!({"MaxResults": 50})).await?;
-    let stored = |parameter: &Value| current(parameter["Version"].to_string(), &parameter["LastModifiedDate"]);
-    Ok(listed.iter().map(|parameter| (text(&parameter["ARN"]).to_owned(), stored(parameter))).collect())
+    let request = DescribeParametersRequest { max_results: Some(50), ..Default::default() };
+    let listed = api::pages(client, request).all(|page| page.parameters).await?;
+    let stored = |parameter: &ParameterMetadata| current(parameter.version().to_string(), parameter.last_modified_date);
+    Ok(listed.iter().map(|parameter| (parameter.arn().to_owned(), stored(parameter))).collect())
 }
 
 async fn stored_secret(client: &Client, arn: &str) -> Stored {
-    let versions =
-        match pages(client, ["secretsmanager", "ListSecretVersionIds", "Versions"], json!({"SecretId": arn})).await {
-            Ok(versions) => versions,
-            Err(error) if error.is("ResourceNotFound") => return Stored::Missing,
-            Err(error) => return Stored::Unknown(error.to_string()),
-        };
-    match versions.iter().find(|version| entries(&version["VersionStages"]).contains(&json!("AWSCURRENT"))) {
-        Some(version) => current(text(&version["VersionId"]).to_owned(), &version["CreatedDate"]),
+    let request = ListSecretVersionIdsRequest { secret_id: Some(arn.to_owned()), ..Default::default() };
+    let versions = match api::pages(client, request).all(|page| page.versions).await {
+        Ok(versions) => versions,
+        Err(error) if error.is("ResourceNotFound") => return Stored::Missing,
+        Err(error) => return Stored::Unknown(error.to_string()),
+    };
+    match versions.iter().find(|version| version.version_stages.iter().any(|stage| stage == "AWSCURRENT")) {
+        Some(version) => current(version.version_id().to_owned(), version.created_date),
         None => Stored::Unknown(format!("{arn} has none")),
     }
 }
 
-fn current(version: String, written_at: &Value) -> Stored {
-    let in_use_since = written_at.as_f64().unwrap_or_default() as i64;
+fn current(version: String, written_at: Option<proto::Timestamp>) -> Stored {
+    let in_use_since = written_at.unwrap_or_default().seconds;
     Stored::Found(Versions { in_use: [version].into(), ended: BTreeSet::new(), in_use_since })
 }
 
@@ -152,40 +157,17 @@ async fn beginning(client: &Client, known: Timestamp) -> Result<Timestamp> {
 
 /// The time of some record up to `end`, which is in seconds since 1970. `None` if there is no such record.
 async fn time_of_a_record(client: &Client, end: Option<i64>) -> Result<Option<Timestamp>> {
-    let mut lookup = Lookup::new(client, json!({"EndTime": end}));
-    while let Some(records) = lookup.next_page().await? {
-        if let Some(record) = records.last() {
+    let end_time = end.map(|seconds| proto::Timestamp { seconds, nanos: 0 });
+    let mut pages = api::pages(client, LookupEventsRequest { end_time, ..Default::default() });
+    while let Some(page) = pages.next().await? {
+        if let Some(record) = parse_records(&page)?.last() {
             return Ok(Some(record.time()));
         }
     }
     Ok(None)
 }
 
-/// The pages of LookupEvents. Any of them can be empty.
-struct Lookup<'a> {
-    client: &'a Client,
-    /// `None` after the last page.
-    request: Option<Value>,
-    /// The lost records that the pages so far may lack.
-    losses: BTreeSet<String>,
-}
-
-impl<'a> Lookup<'a> {
-    fn new(client: &'a Client, request: Value) -> Self {
-        Self { client, request: Some(request), losses: BTreeSet::new() }
-    }
-
-    async fn next_page(&mut self) -> Result<Option<Vec<Record>>> {
-        let Some(mut request) = self.request.take() else { return Ok(None) };
-        let page = self.client.call("cloudtrail", "LookupEvents", &request).await?;
-        self.losses.extend(page["AuditLoss"].as_str().map(str::to_owned));
-        if page["NextToken"].is_string() {
-            request["NextToken"] = page["NextToken"].clone();
-            self.request = Some(request);
-        }
-
-        let records: serde_json::Result<Vec<Record>> =
-            entries(&page["Events"]).iter().map(|event| Record::parse(text(&event["CloudTrailEvent"]))).collect();
-        records.map(Some).context("failed to parse an audit record")
-    }
+fn parse_records(page: &LookupEventsResponse) -> Result<Vec<Record>> {
+    let records = page.events.iter().map(|event| Record::parse(event.cloud_trail_event()));
+    records.collect::<serde_json::Result<_>>().context("failed to parse an audit record")
 }

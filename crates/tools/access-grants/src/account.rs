@@ -1,9 +1,10 @@
-//! The caller's account: its ARNs, and calls of its IAM.
+//! The caller's account: its ARNs, and the calls in it.
 
 use anyhow::{Context as _, Result};
-use serde_json::{Value, json};
+use api::{Api, CallError, required};
+use proto::Operation;
+use proto::sts::v1::GetCallerIdentityRequest;
 use std::sync::Arc;
-use transfer::{Api, CallError, Request};
 
 /// The caller's account, in the Region of the API.
 pub struct Account {
@@ -16,9 +17,9 @@ pub struct Account {
 impl Account {
     /// Asks who the caller is.
     pub async fn of(api: Arc<dyn Api>) -> Result<Self> {
-        let identity = api.send(Request::new("sts", "GetCallerIdentity", &json!({}))).await?;
-        let partition = text(&identity["Arn"]).split(':').nth(1).context("the caller has no ARN")?.to_owned();
-        Ok(Self { api, partition, id: text(&identity["Account"]).to_owned() })
+        let identity = api::call(&*api, &GetCallerIdentityRequest {}).await?;
+        let partition = identity.arn().split(':').nth(1).context("the caller has no ARN")?.to_owned();
+        Ok(Self { api, partition, id: required(identity.account, "Account")? })
     }
 
     /// The same account, with its calls made through another API.
@@ -35,8 +36,9 @@ impl Account {
         &*self.api
     }
 
-    pub(crate) async fn call(&self, service: &str, operation: &str, request: &Value) -> Result<Value, CallError> {
-        self.api.send(Request::new(service, operation, request)).await
+    /// Calls an operation as the caller.
+    pub async fn call<R: Operation>(&self, request: &R) -> Result<R::Output, CallError> {
+        api::call(self.api(), request).await
     }
 
     pub(crate) fn arn(&self, service: &str, resource: &str) -> String {
@@ -49,55 +51,21 @@ impl Account {
         arn.split(':').nth(4) == Some(self.id.as_str())
     }
 
-    /// Calls an operation of IAM.
-    pub async fn iam(&self, operation: &str, request: Value) -> Result<Value, CallError> {
-        self.call("iam", operation, &request).await
-    }
-
-    /// All pages of a list of IAM.
-    pub(crate) async fn pages(&self, operation: &str, mut request: Value) -> Result<Vec<Value>, CallError> {
-        let mut pages = Vec::new();
-        loop {
-            let mut page = self.iam(operation, request.clone()).await?;
-            let marker = page["Marker"].take();
-            pages.push(page);
-            if marker.is_null() {
-                return Ok(pages);
-            }
-            request["Marker"] = marker;
-        }
-    }
-
     /// Reads an entity of IAM; `None` if it does not exist.
-    pub(crate) async fn find(&self, operation: &str, request: Value) -> Result<Option<Value>, CallError> {
-        match self.iam(operation, request).await {
+    pub(crate) async fn find<R: Operation>(&self, request: &R) -> Result<Option<R::Output>, CallError> {
+        match self.call(request).await {
             Err(error) if error.is("NoSuchEntity") => Ok(None),
             response => response.map(Some),
         }
     }
 
     /// Creates an entity of IAM unless its name is taken. Read it afterwards: it may be somebody else's.
-    pub(crate) async fn create(&self, operation: &str, request: Value) -> Result<(), CallError> {
-        match self.iam(operation, request).await {
+    pub(crate) async fn create(&self, request: &impl Operation) -> Result<(), CallError> {
+        match self.call(request).await {
             Err(error) if error.is("EntityAlreadyExists") => Ok(()),
             response => response.map(drop),
         }
     }
-}
-
-/// A string in a response. Empty if it is absent.
-pub fn text(member: &Value) -> &str {
-    member.as_str().unwrap_or_default()
-}
-
-/// A list in a response. Empty if it is absent.
-pub fn entries(member: &Value) -> &[Value] {
-    member.as_array().map(Vec::as_slice).unwrap_or_default()
-}
-
-/// The entries of the list `member` in all pages.
-pub(crate) fn all_entries<'a>(pages: &'a [Value], member: &'a str) -> impl Iterator<Item = &'a Value> {
-    pages.iter().flat_map(move |page| entries(&page[member]))
 }
 
 /// `user/ann` for that user's ARN.

@@ -1,10 +1,11 @@
 //! What `grant` concludes from the node's plan: a Deny that the grant would bypass, and warnings.
 
 use crate::account::Account;
-use crate::plan::{self, Access, Change, NoPlan, ScopePlan};
+use crate::plan::{self, Change, NoPlan};
 use crate::policy::{EXCLUDED_KEYS, Policy};
 use crate::scope::{Grant, Permission};
 use anyhow::{Result, bail};
+use proto::access_review::v1::{Access, ScopePlan};
 use std::collections::{BTreeSet, HashMap};
 
 /// The actions of a write grant that replace a value without PutParameter or PutSecretValue. A deleted value can be created again.
@@ -44,7 +45,7 @@ impl Findings {
             findings.add_obstacles(&plan, permission);
             if let Some(cause) = plan::gap(&plan) {
                 findings.warn(cannot_tell(&cause));
-            } else if plan.value_count == 0 {
+            } else if plan.value_count() == 0 {
                 findings.warn(matches_nothing(path, account.region()));
             }
         }
@@ -67,19 +68,20 @@ impl Findings {
 
     /// Finds the values that the identity may not put, but could replace by another action in the same request.
     fn add_write_bypasses(&mut self, plan: &ScopePlan) {
-        let denied: HashMap<&str, &Access> = obstacles(plan).map(|denied| (denied.resource.as_str(), denied)).collect();
-        for other in plan.possible.iter().filter(|other| REPLACING_ACTIONS.contains(&other.action.as_str())) {
-            let Some(denied) = denied.get(other.resource.as_str()) else { continue };
+        let denied: HashMap<&str, &Access> = obstacles(plan).map(|denied| (denied.resource(), denied)).collect();
+        for other in plan.possible.iter().filter(|other| REPLACING_ACTIONS.contains(&other.action())) {
+            let Some(denied) = denied.get(other.resource()) else { continue };
             if denied.depends_on.is_empty() || !conditions(denied).is_subset(&conditions(other)) {
                 let how = format!(
                     "{} can replace a value without {}. Deny that action too, or grant narrower paths",
-                    other.action, denied.action
+                    other.action(),
+                    denied.action()
                 );
                 self.add_bypass(plan, denied, &how);
             } else {
                 // The plan has the keys of the conditions, but not their values.
                 let keys = Vec::from_iter(conditions(denied)).join(", ");
-                let (put, other) = (&denied.action, &other.action);
+                let (put, other) = (denied.action(), other.action());
                 self.warn(format!(
                     "cannot tell whether the conditions on {keys} stop {other} whenever they stop {put}"
                 ));
@@ -88,7 +90,7 @@ impl Findings {
     }
 
     fn add_bypass(&mut self, plan: &ScopePlan, denied: &Access, how: &str) {
-        let (path, resource) = (&plan.scope, &denied.resource);
+        let (path, resource) = (plan.scope(), denied.resource());
         // A Deny by tag can apply to a future value of any path. That alone would rule out every grant.
         if is_pattern(resource) && !denied.depends_on.is_empty() {
             let keys = Vec::from_iter(conditions(denied)).join(", ");
@@ -101,16 +103,17 @@ impl Findings {
     }
 
     fn add_obstacles(&mut self, plan: &ScopePlan, permission: Permission) {
-        let (path, verb) = (&plan.scope, permission.name());
+        let (path, verb) = (plan.scope(), permission.name());
         if let Some(blocked) = obstacles(plan).find(|obstacle| obstacle.depends_on.is_empty()) {
             self.warn(format!(
                 "a Deny, a permissions boundary or a key blocks {verb}s of {path}, such as {} on {}",
-                blocked.action, blocked.resource
+                blocked.action(),
+                blocked.resource()
             ));
 
             // A boundary that omits a parameter is no Deny, but the read of a path ignores it too.
             let is_blocked =
-                |action: &str| obstacles(plan).any(|one| one.action == action && one.depends_on.is_empty());
+                |action: &str| obstacles(plan).any(|one| one.action() == action && one.depends_on.is_empty());
             if is_blocked("ssm:GetParameter") && !is_blocked("ssm:GetParametersByPath") {
                 self.warn(format!("GetParametersByPath may still return every parameter below {path}"));
             }

@@ -16,14 +16,13 @@ mod revoke;
 mod scope;
 mod subject;
 
-pub use account::{Account, entries, short_name, text};
+pub use account::{Account, short_name};
 pub use grant::{GrantPlan, describe_failure, warn_of_other_rights};
 pub use history::{LOST_RECORDS, search_history, warn_if_empty};
 pub use list::{AttachedGrant, list_grants};
 pub use offboard::{Finding, Offboarding, Report, offboard};
-pub use plan::Access;
 pub use policy::{Policy, Reader, Recognized};
 pub use regions::{OtherRegion, ask_other_regions};
-pub use revoke::{Remaining, Revocation};
+pub use revoke::{Access, Remaining, Revocation};
 pub use scope::{Grant, Permission, Scope, is_word};
 pub use subject::{Grantee, Subject};

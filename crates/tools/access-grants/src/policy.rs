@@ -3,9 +3,11 @@
 //! Its name and document follow from the grant. It is created once and never edited, so concurrent commands cannot undo each
 //! other's changes. Inline policies would not do: a user's 2,048 characters hold only one grant.
 
-use crate::account::{Account, entries, text};
+use crate::account::Account;
 use crate::scope::{Grant, Permission, Scope};
 use anyhow::{Context as _, Result, ensure};
+use api::required;
+use proto::iam::v1::{CreatePolicyRequest, GetPolicyRequest, GetPolicyVersionRequest};
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -89,9 +91,10 @@ impl Policy {
     /// `None` unless `grant` would create exactly this policy.
     pub fn recognize(arn: &str, document: &Value) -> Option<Recognized> {
         // The name has only a hash of the scope, but every document has the pattern of the secrets below it.
-        let resources = entries(&document["Statement"]).iter().flat_map(|statement| entries(&statement["Resource"]));
+        let statements = document["Statement"].as_array()?;
+        let mut resources = statements.iter().filter_map(|statement| statement["Resource"].as_array()).flatten();
         let (prefix, name) =
-            resources.map(text).find_map(|pattern| pattern.strip_suffix("/*")?.split_once(":secret:"))?;
+            resources.find_map(|pattern| pattern.as_str()?.strip_suffix("/*")?.split_once(":secret:"))?;
         let region = prefix.split(':').nth(3)?;
         let place = Place { partition: arn.split(':').nth(1)?, account: arn.split(':').nth(4)?, region };
         let scope = Scope::parse(name, "the policy").ok()?;
@@ -110,13 +113,14 @@ impl Policy {
 
     /// Fails if the stored document differs. Attaching it could allow more, and detaching it could remove a Deny.
     pub(crate) async fn exists(&self, account: &Account) -> Result<bool> {
-        let Some(stored) = account.find("GetPolicy", json!({"PolicyArn": self.arn})).await? else {
+        let Some(stored) = account.find(&GetPolicyRequest { policy_arn: Some(self.arn.clone()) }).await? else {
             return Ok(false);
         };
-        let request = json!({"PolicyArn": self.arn, "VersionId": stored["Policy"]["DefaultVersionId"]});
-        let version = account.iam("GetPolicyVersion", request).await?;
+        let version_id = required(stored.policy, "Policy")?.default_version_id;
+        let request = GetPolicyVersionRequest { policy_arn: Some(self.arn.clone()), version_id };
+        let version = required(account.call(&request).await?.policy_version, "PolicyVersion")?;
         ensure!(
-            decode(&version["PolicyVersion"]["Document"])? == self.document,
+            decode(version.document())? == self.document,
             "somebody else has written or edited {}. Review it, and attach or detach it in the console or with `aws iam`",
             self.arn
         );
@@ -124,8 +128,13 @@ impl Policy {
     }
 
     pub(crate) async fn create(&self, account: &Account) -> Result<()> {
-        let request = json!({"PolicyName": self.name, "Path": IAM_PATH, "PolicyDocument": self.document.to_string()});
-        account.create("CreatePolicy", request).await?;
+        let request = CreatePolicyRequest {
+            policy_name: Some(self.name.clone()),
+            path: Some(IAM_PATH.to_owned()),
+            policy_document: Some(self.document.to_string()),
+            ..Default::default()
+        };
+        account.create(&request).await?;
         ensure!(self.exists(account).await?, "somebody else has created a policy with the name {}", self.name);
         Ok(())
     }
@@ -254,8 +263,8 @@ pub(crate) fn unique_name(label: &str, qualifier: &str) -> String {
 }
 
 /// Parses a policy in a response of IAM, which is URL-encoded.
-pub(crate) fn decode(member: &Value) -> Result<Value> {
-    let bytes: Vec<u8> = percent_encoding::percent_decode_str(text(member)).collect();
+pub(crate) fn decode(encoded: &str) -> Result<Value> {
+    let bytes: Vec<u8> = percent_encoding::percent_decode_str(encoded).collect();
     serde_json::from_slice(&bytes).context("failed to parse a stored policy")
 }
 

@@ -1,8 +1,8 @@
 //! Asks whether the changes of an account have reached the other Regions that share its identities.
 
+use api::{Api, CallError};
+use proto::cluster::v1::{IdentityRegion, ListIdentityRegionsRequest};
 use serde::Serialize;
-use serde_json::{Value, json};
-use transfer::{Api, CallError, Request};
 
 /// Another Region that shares the identities.
 #[derive(Serialize)]
@@ -26,10 +26,7 @@ impl OtherRegion {
 
 /// Waits a few seconds for the Regions to get the changes of the caller's account.
 pub async fn ask_other_regions(api: &dyn Api) -> Result<Vec<OtherRegion>, CallError> {
-    let response = api.send(Request::new("lockstep", "ListIdentityRegions", &json!({}))).await?;
-    let read = |entry: &Value| OtherRegion {
-        region: entry["Region"].as_str().unwrap_or_default().to_owned(),
-        doubt: entry["Doubt"].as_str().map(str::to_owned),
-    };
-    Ok(response["Regions"].as_array().into_iter().flatten().map(read).collect())
+    let response = api::call(api, &ListIdentityRegionsRequest::default()).await?;
+    let read = |entry: IdentityRegion| OtherRegion { region: entry.region().to_owned(), doubt: entry.doubt };
+    Ok(response.regions.into_iter().map(read).collect())
 }

@@ -1,11 +1,13 @@
 //! A revocation: detaches the policies of grants, and finds the access that remains.
 
-use crate::account::{Account, text};
-use crate::plan::{self, Access, Change, NoPlan, Planned};
+use crate::account::Account;
+use crate::plan::{self, Change, NoPlan, Planned};
 use crate::policy::{Policy, Reader};
 use crate::scope::{Grant, Permission, Scope};
 use crate::subject::Subject;
 use anyhow::{Context as _, Result, bail, ensure};
+use proto::access_review::v1;
+use serde::Serialize;
 use std::collections::BTreeSet;
 
 /// The end of some grants of a subject.
@@ -25,7 +27,7 @@ impl<'a> Revocation<'a> {
         let stored = subject.find(account).await?;
         let stored = stored.with_context(|| format!("the {subject} does not exist. Name it as in its grant"))?;
         let policies = granted_policies(account, subject, grants).await?;
-        Ok(Self { account, subject, grants, principal: text(&stored["Arn"]).to_owned(), policies })
+        Ok(Self { account, subject, grants, principal: stored.arn, policies })
     }
 
     /// Detaches one of the policies.
@@ -53,12 +55,33 @@ pub struct Remaining {
     pub warnings: Vec<String>,
 }
 
+/// A call on a value, or on a pattern of future values.
+#[derive(Serialize)]
+pub struct Access {
+    /// Such as `ssm:GetParameter`.
+    pub action: String,
+    /// An ARN.
+    pub resource: String,
+    /// The policies that allow it, for people.
+    pub policies: Vec<String>,
+    /// The condition keys that decide it.
+    pub depends_on: Vec<String>,
+}
+
+impl Access {
+    fn of(call: v1::Access) -> Self {
+        let action = call.action().to_owned();
+        let resource = call.resource().to_owned();
+        Self { action, resource, policies: call.policies, depends_on: call.depends_on }
+    }
+}
+
 impl Remaining {
     async fn after(change: &Change<'_>, grants: &BTreeSet<Grant>) -> Result<Self> {
         let mut remaining = Self::default();
         for Grant { scope, permission } in grants {
             let planned = complete_plan(change, scope, *permission).await?;
-            remaining.calls.extend(planned.scope.possible);
+            remaining.calls.extend(planned.scope.possible.into_iter().map(Access::of));
             remaining.not_checked.extend(planned.not_checked);
 
             // The write grant allowed reads too. Those that remain are no failure: a writer may become a reader.

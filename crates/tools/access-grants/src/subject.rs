@@ -1,9 +1,12 @@
 //! Who gets a grant: an IAM user or role. A group, a service account or a repository has a role of its own.
 
-use crate::account::{Account, all_entries, entries, text};
+use crate::account::Account;
 use crate::policy::{IAM_PATH, Policy, decode, unique_name};
 use crate::scope::is_word;
 use anyhow::{Context as _, Result, bail, ensure};
+use api::required;
+use proto::iam::v1 as iam;
+use proto::sign_in::v1::ListSignInProvidersRequest;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
@@ -59,6 +62,12 @@ enum SubjectKind {
     },
 }
 
+/// An existing user or role.
+pub(crate) struct Stored {
+    pub arn: String,
+    role: Option<iam::Role>,
+}
+
 impl Subject {
     /// For a command that needs none.
     pub async fn parse_optional(account: &Account, arguments: &Grantee) -> Result<Option<Self>> {
@@ -109,16 +118,6 @@ impl Subject {
         matches!(self.kind, SubjectKind::User)
     }
 
-    /// The word in IAM's operations and members.
-    fn entity(&self) -> &'static str {
-        if self.is_user() { "User" } else { "Role" }
-    }
-
-    fn request(&self, mut members: Value) -> Value {
-        members[format!("{}Name", self.entity())] = json!(self.name);
-        members
-    }
-
     /// That of the role of a group or workload.
     pub fn trust_policy(&self) -> Option<&Value> {
         match &self.kind {
@@ -127,24 +126,32 @@ impl Subject {
         }
     }
 
-    /// The user or role as IAM describes it, if it exists.
-    pub(crate) async fn find(&self, account: &Account) -> Result<Option<Value>> {
-        let response = account.find(&format!("Get{}", self.entity()), self.request(json!({}))).await?;
-        Ok(response.map(|mut response| response[self.entity()].take()))
+    pub(crate) async fn find(&self, account: &Account) -> Result<Option<Stored>> {
+        let name = Some(self.name.clone());
+        if self.is_user() {
+            let Some(response) = account.find(&iam::GetUserRequest { user_name: name }).await? else { return Ok(None) };
+            let arn = required(response.user.and_then(|user| user.arn), "Arn")?;
+            return Ok(Some(Stored { arn, role: None }));
+        }
+
+        let Some(response) = account.find(&iam::GetRoleRequest { role_name: name }).await? else { return Ok(None) };
+        let arn = required(response.role.as_ref().and_then(|role| role.arn.clone()), "Arn")?;
+        Ok(Some(Stored { arn, role: response.role }))
     }
 
     /// The ARN, if the subject exists. Fails for a role that would pass the grant on to others than the subject.
     pub(crate) async fn find_for_grant(&self, account: &Account) -> Result<Option<String>> {
         let Some(stored) = self.find(account).await? else { return Ok(None) };
         if let Some(expected) = self.trust_policy() {
+            let role = stored.role.expect("only a role has a trust policy");
             ensure!(
-                text(&stored["Path"]) == IAM_PATH && decode(&stored["AssumeRolePolicyDocument"])? == *expected,
+                role.path() == IAM_PATH && decode(role.assume_role_policy_document())? == *expected,
                 "somebody else has created the {self}, or edited its trust policy. To grant access to all whom it \
                  trusts, use --role {}",
                 self.name
             );
         }
-        Ok(Some(text(&stored["Arn"]).to_owned()))
+        Ok(Some(stored.arn))
     }
 
     /// The ARN that [`Self::create`] will give the subject. Fails if it cannot be created.
@@ -154,9 +161,10 @@ impl Subject {
             SubjectKind::Role => bail!("the {self} does not exist"),
             SubjectKind::Federated { issuer, .. } => issuer,
         };
-        let request = json!({"OpenIDConnectProviderArn": provider_arn(account, issuer)});
+        let request =
+            iam::GetOpenIdConnectProviderRequest { open_id_connect_provider_arn: Some(provider_arn(account, issuer)) };
         ensure!(
-            account.find("GetOpenIDConnectProvider", request).await?.is_some(),
+            account.find(&request).await?.is_some(),
             "IAM does not know the provider https://{issuer}. Add it for people with `lockstep sso connect`, or for \
              workloads with `aws iam create-open-id-connect-provider --url https://{issuer} --client-id-list lockstep`"
         );
@@ -164,11 +172,19 @@ impl Subject {
     }
 
     pub(crate) async fn create(&self, account: &Account) -> Result<()> {
-        let members = match self.trust_policy() {
-            Some(policy) => json!({"Path": IAM_PATH, "AssumeRolePolicyDocument": policy.to_string()}),
-            None => json!({}),
-        };
-        account.create(&format!("Create{}", self.entity()), self.request(members)).await?;
+        let name = Some(self.name.clone());
+        if let Some(policy) = self.trust_policy() {
+            let request = iam::CreateRoleRequest {
+                role_name: name,
+                path: Some(IAM_PATH.to_owned()),
+                assume_role_policy_document: Some(policy.to_string()),
+                ..Default::default()
+            };
+            account.create(&request).await?;
+        } else {
+            // `planned_arn` has rejected a role without a trust policy.
+            account.create(&iam::CreateUserRequest { user_name: name, ..Default::default() }).await?;
+        }
         self.find_for_grant(account).await?.with_context(|| format!("somebody else has deleted the {self}"))?;
         Ok(())
     }
@@ -179,37 +195,58 @@ impl Subject {
     }
 
     async fn attached(&self, account: &Account, path: &str) -> Result<BTreeSet<String>> {
-        let operation = format!("ListAttached{}Policies", self.entity());
-        let pages = account.pages(&operation, self.request(json!({"PathPrefix": path}))).await?;
-        Ok(all_entries(&pages, "AttachedPolicies").map(|policy| text(&policy["PolicyArn"]).to_owned()).collect())
+        let name = Some(self.name.clone());
+        let path_prefix = Some(path.to_owned());
+        let policies = if self.is_user() {
+            let request = iam::ListAttachedUserPoliciesRequest { user_name: name, path_prefix, ..Default::default() };
+            api::pages(account.api(), request).all(|page| page.attached_policies).await?
+        } else {
+            let request = iam::ListAttachedRolePoliciesRequest { role_name: name, path_prefix, ..Default::default() };
+            api::pages(account.api(), request).all(|page| page.attached_policies).await?
+        };
+        Ok(policies.iter().map(|policy| policy.policy_arn().to_owned()).collect())
     }
 
     /// A user's groups and policies, for people, except the managed policies with these ARNs.
     pub(crate) async fn other_rights(&self, account: &Account, except: &BTreeSet<String>) -> Result<Vec<String>> {
         let attached = self.attached(account, "/").await?;
-        let inline = account.pages("ListUserPolicies", self.request(json!({}))).await?;
-        let groups = account.pages("ListGroupsForUser", self.request(json!({}))).await?;
+        let request = iam::ListUserPoliciesRequest { user_name: Some(self.name.clone()), ..Default::default() };
+        let inline = api::pages(account.api(), request).all(|page| page.policy_names).await?;
+        let request = iam::ListGroupsForUserRequest { user_name: Some(self.name.clone()), ..Default::default() };
+        let groups = api::pages(account.api(), request).all(|page| page.groups).await?;
 
         let managed = attached.difference(except).filter_map(|arn| arn.rsplit('/').next());
-        let policies = managed.chain(all_entries(&inline, "PolicyNames").map(text));
-        let groups = all_entries(&groups, "Groups").map(|group| format!("the group {}", text(&group["GroupName"])));
+        let policies = managed.chain(inline.iter().map(String::as_str));
+        let groups = groups.iter().map(|group| format!("the group {}", group.group_name()));
         Ok(policies.map(|name| format!("the policy {name}")).chain(groups).collect())
     }
 
     pub(crate) async fn attach(&self, account: &Account, policy: &Policy) -> Result<()> {
-        account.iam(&format!("Attach{}Policy", self.entity()), self.request(json!({"PolicyArn": policy.arn}))).await?;
+        let name = Some(self.name.clone());
+        let policy_arn = Some(policy.arn.clone());
+        if self.is_user() {
+            account.call(&iam::AttachUserPolicyRequest { user_name: name, policy_arn }).await?;
+        } else {
+            account.call(&iam::AttachRolePolicyRequest { role_name: name, policy_arn }).await?;
+        }
         Ok(())
     }
 
     pub(crate) async fn detach(&self, account: &Account, policy: &Policy) -> Result<()> {
-        account.iam(&format!("Detach{}Policy", self.entity()), self.request(json!({"PolicyArn": policy.arn}))).await?;
+        let name = Some(self.name.clone());
+        let policy_arn = Some(policy.arn.clone());
+        if self.is_user() {
+            account.call(&iam::DetachUserPolicyRequest { user_name: name, policy_arn }).await?;
+        } else {
+            account.call(&iam::DetachRolePolicyRequest { role_name: name, policy_arn }).await?;
+        }
         Ok(())
     }
 }
 
 impl std::fmt::Display for Subject {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "{} {}", self.entity().to_ascii_lowercase(), self.name)
+        write!(f, "{} {}", if self.is_user() { "user" } else { "role" }, self.name)
     }
 }
 
@@ -263,9 +300,9 @@ fn provider_arn(account: &Account, issuer: &str) -> String {
 }
 
 async fn only_sign_in_provider(account: &Account) -> Result<String> {
-    let response = account.call("lockstep", "ListSignInProviders", &json!({"Account": account.id})).await?;
-    match entries(&response["Providers"]) {
-        [provider] => Ok(text(&provider["Url"]).to_owned()),
+    let response = account.call(&ListSignInProvidersRequest { account: Some(account.id.clone()) }).await?;
+    match response.providers.as_slice() {
+        [provider] => Ok(provider.url().to_owned()),
         [] => bail!("the account has no single sign-on. Run `lockstep sso connect` first"),
         _ => bail!("the account has several providers. Choose one of `lockstep sso list` with --provider"),
     }

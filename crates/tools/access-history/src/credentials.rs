@@ -12,8 +12,7 @@ use serde::{Deserialize, Serialize};
 const TIME_FORMAT: &str = "%b %d, %Y, %I:%M:%S %p";
 
 /// A credential that a person has created or exported.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all(deserialize = "PascalCase"))]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct Credential {
     /// It says what the other fields are.
     pub kind: CredentialKind,
@@ -51,8 +50,7 @@ impl CredentialKind {
 }
 
 /// A session of a role that was issued to a person, or that has their name.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all(deserialize = "PascalCase"))]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Session {
     /// Its access key.
     pub access_key_id: String,

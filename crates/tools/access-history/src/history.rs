@@ -1,13 +1,12 @@
-//! The result of a search. It is read from the JSON of GetAccessHistory, and written as that of the commands.
+//! The result of a search. It is written as the JSON of the commands.
 
 use crate::{Credential, Session, State};
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A person's history, or one page of it.
-#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default, rename_all(deserialize = "PascalCase"))]
+#[derive(Debug, Clone, Default, PartialEq, Serialize)]
 pub struct History {
     /// The time of one of the account's oldest records, in ISO 8601. Only the last page has it.
     pub records_since: String,
@@ -26,8 +25,7 @@ pub struct History {
 }
 
 /// A value in a history.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all(deserialize = "PascalCase"))]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Row {
     /// `secret` or `parameter`.
     pub kind: String,

@@ -2,10 +2,12 @@
 
 use super::person::access_keys;
 use super::report::{Finding, Kind, Report};
-use crate::account::{Account, entries, text};
+use crate::account::Account;
 use access_history::{Credential, CredentialKind};
-use serde_json::json;
-use transfer::CallError;
+use api::CallError;
+use proto::cloudtrail::v1::{LookupAttribute, LookupAttributeKey, LookupEventsRequest};
+use proto::iam::v1::GetAccessKeyLastUsedRequest;
+use proto::kms::v1::ListGrantsRequest;
 
 /// GetAccessKeyLastUsed has the same error code for an unknown key as for a denial.
 const NO_SUCH_KEY: &str = "The account has no access key with this id.";
@@ -37,11 +39,11 @@ pub(super) async fn review(account: &Account, person: &str, credentials: &[Crede
 async fn access_key(account: &Account, id: &str, is_own: bool) -> Result<Finding, CallError> {
     let kind = Kind::CreatedAccessKey;
     // The key is found by its id, because its user may have been renamed.
-    match account.iam("GetAccessKeyLastUsed", json!({"AccessKeyId": id})).await {
+    match account.call(&GetAccessKeyLastUsedRequest { access_key_id: Some(id.to_owned()) }).await {
         Err(CallError::Refused { message, .. }) if message == NO_SUCH_KEY => {}
         response => {
             let last_use = response?;
-            let user = text(&last_use["UserName"]);
+            let user = last_use.user_name();
             if user.is_empty() {
                 return Ok(Finding::unknown(kind, id, "of the root user. Replace it, and delete it"));
             }
@@ -61,24 +63,32 @@ async fn access_key(account: &Account, id: &str, is_own: bool) -> Result<Finding
 
 /// `None` if the audit records show that an access key was not used.
 async fn past_usage(account: &Account, id: &str) -> Result<Option<&'static str>, CallError> {
-    let request = json!({"LookupAttributes": [{"AttributeKey": "AccessKeyId", "AttributeValue": id}], "MaxResults": 1});
-    let page = account.call("cloudtrail", "LookupEvents", &request).await?;
-    if !entries(&page["Events"]).is_empty() || !page["NextToken"].is_null() {
+    let attribute = LookupAttribute {
+        attribute_key: Some(LookupAttributeKey::AccessKeyId.into()),
+        attribute_value: Some(id.to_owned()),
+    };
+    let request =
+        LookupEventsRequest { lookup_attributes: vec![attribute], max_results: Some(1), ..Default::default() };
+    let mut pages = api::pages(account.api(), request);
+    let page = pages.next().await?.expect("a list has a first page");
+    if !page.events.is_empty() || !pages.is_done() {
         return Ok(Some("was used"));
     }
-    Ok(page["AuditLoss"].is_string().then_some("the records of its use may be lost"))
+    Ok(pages.audit_loss().map(|_| "the records of its use may be lost"))
 }
 
 async fn key_grant(account: &Account, id: &str, key: &str) -> Result<Finding, CallError> {
     let kind = Kind::CreatedKeyGrant;
-    let listed = match account.call("kms", "ListGrants", &json!({"KeyId": key, "GrantId": id})).await {
+    let request =
+        ListGrantsRequest { key_id: Some(key.to_owned()), grant_id: Some(id.to_owned()), ..Default::default() };
+    let listed = match account.call(&request).await {
         Err(error) if error.is("NotFound") && key.starts_with(&account.arn("kms", "key/")) => {
             return Ok(Finding::ended(kind, id, "its key was deleted"));
         }
         response => response?,
     };
-    Ok(match entries(&listed["Grants"]).first() {
-        Some(grant) => Finding::valid(kind, id, format!("lets {} use {key}", text(&grant["GranteePrincipal"]))),
+    Ok(match listed.grants.first() {
+        Some(grant) => Finding::valid(kind, id, format!("lets {} use {key}", grant.grantee_principal())),
         None => Finding::ended(kind, id, "revoked or retired"),
     })
 }

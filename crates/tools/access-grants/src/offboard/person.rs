@@ -3,49 +3,50 @@
 //! The user stays, because a key policy may name nobody else. So do its groups and other policies, which may have a Deny.
 
 use super::report::{Finding, Kind, Report};
-use crate::account::{Account, all_entries, entries, text};
+use crate::account::Account;
 use crate::list;
 use access_history::History;
 use anyhow::{Context as _, Result, ensure};
+use api::CallError;
 use jiff::Timestamp;
-use serde_json::{Value, json};
+use proto::iam::v1::{self as iam, AttachedPolicy, EntityType, PolicyDetail, StatusType, UserDetail};
+use proto::sign_in::v1::ListSignedInPeopleRequest;
+use proto::sts::v1::GetCallerIdentityRequest;
 use std::collections::{BTreeMap, BTreeSet};
-use transfer::CallError;
 
 /// The users and managed policies of the account.
 pub(super) struct Identities {
-    pages: Vec<Value>,
+    users: Vec<UserDetail>,
     /// The ARNs of the policies that are as `grant` creates them, and so have no Deny.
     grants: BTreeSet<String>,
 }
 
 impl Identities {
     pub async fn read(account: &Account) -> Result<Self> {
-        let request = json!({"Filter": ["User", "LocalManagedPolicy"], "MaxItems": list::PAGE_MAX});
-        let pages = account.pages("GetAccountAuthorizationDetails", request).await?;
-        let grants = list::recognize_all(&pages)?.into_keys().map(str::to_owned).collect();
-        Ok(Self { pages, grants })
+        let details = list::read_details(account, &[EntityType::User, EntityType::LocalManagedPolicy]).await?;
+        let grants = list::recognize_all(&details)?.into_keys().map(str::to_owned).collect();
+        Ok(Self { users: details.user_detail_list, grants })
     }
 
     /// The user with this unique id.
-    pub fn user(&self, id: &str) -> Option<&Value> {
-        all_entries(&self.pages, "UserDetailList").find(|user| user["UserId"] == id)
+    pub fn user(&self, id: &str) -> Option<&UserDetail> {
+        self.users.iter().find(|user| user.user_id() == id)
     }
 
-    fn user_named(&self, name: &str) -> Option<&Value> {
-        all_entries(&self.pages, "UserDetailList").find(|user| text(&user["UserName"]).eq_ignore_ascii_case(name))
+    fn user_named(&self, name: &str) -> Option<&UserDetail> {
+        self.users.iter().find(|user| user.user_name().eq_ignore_ascii_case(name))
     }
 
-    fn describe(&self, user: &Value) -> User {
-        let attached = entries(&user["AttachedManagedPolicies"]).iter().map(|policy| text(&policy["PolicyArn"]));
+    fn describe(&self, user: &UserDetail) -> User {
+        let attached = user.attached_managed_policies.iter().map(AttachedPolicy::policy_arn);
         let (grants, managed): (Vec<_>, Vec<_>) = attached.partition(|arn| self.grants.contains(*arn));
-        let inline = entries(&user["UserPolicyList"]).iter().map(|policy| text(&policy["PolicyName"]));
+        let inline = user.user_policy_list.iter().map(PolicyDetail::policy_name);
         let policies = managed.into_iter().chain(inline).map(|name| format!("the policy {name}"));
-        let groups = entries(&user["GroupList"]).iter().map(|name| format!("the group {}", text(name)));
+        let groups = user.group_list.iter().map(|name| format!("the group {name}"));
         User {
-            id: text(&user["UserId"]).to_owned(),
-            name: text(&user["UserName"]).to_owned(),
-            created_at: time(&user["CreateDate"]),
+            id: user.user_id().to_owned(),
+            name: user.user_name().to_owned(),
+            created_at: user.create_date.and_then(|date| Timestamp::from_second(date.seconds).ok()),
             grants: grants.into_iter().map(str::to_owned).collect(),
             other_rights: policies.chain(groups).collect(),
         }
@@ -85,13 +86,13 @@ impl Person {
             "the root user cannot be offboarded. Replace its keys with `lockstep operator credential`"
         );
 
-        let matched = account.call("lockstep", "ListSignedInPeople", &json!({"Person": name})).await?;
+        let matched = account.call(&ListSignedInPeopleRequest::default().with_person(name)).await?;
         // An older node does not say who the caller is.
-        let caller = account.call("sts", "GetCallerIdentity", &json!({})).await?;
-        let is_caller = matched["IsCaller"] == true || user.as_ref().is_some_and(|user| caller["UserId"] == user.id);
+        let caller = account.call(&GetCallerIdentityRequest {}).await?;
+        let is_caller = matched.is_caller() || user.as_ref().is_some_and(|user| caller.user_id() == user.id);
         ensure!(!is_caller, "your own credentials come from {name}. Use those of another administrator");
 
-        let is_signed_in = !entries(&matched["People"]).is_empty();
+        let is_signed_in = !matched.people.is_empty();
         if user.is_none() && !is_signed_in {
             let history = search().await?;
             ensure!(
@@ -100,7 +101,7 @@ impl Person {
                  spelling. `lockstep sessions revoke` also takes names that only another cluster knows"
             );
         }
-        let is_revocable_by_origin = matched["RevokesByOrigin"] == true;
+        let is_revocable_by_origin = matched.revokes_by_origin();
         Ok(Self { name: name.to_owned(), is_signed_in, is_revocable_by_origin, user })
     }
 
@@ -116,16 +117,21 @@ impl Person {
         let Some(user) = &self.user else { return };
         let keys = report.check("list the access keys", access_keys(account, &user.name).await);
         for (id, _) in keys.into_iter().flatten().filter(|(_, is_active)| *is_active) {
-            let request = json!({"UserName": user.name, "AccessKeyId": id, "Status": "Inactive"});
-            report.check(&format!("deactivate {id}"), account.iam("UpdateAccessKey", request).await);
+            let request = iam::UpdateAccessKeyRequest {
+                user_name: Some(user.name.clone()),
+                access_key_id: Some(id.clone()),
+                status: Some(StatusType::Inactive.into()),
+            };
+            report.check(&format!("deactivate {id}"), account.call(&request).await);
         }
     }
 
     pub async fn detach_grants(&self, account: &Account, report: &mut Report) {
         let Some(user) = &self.user else { return };
         for arn in &user.grants {
-            let request = json!({"UserName": user.name, "PolicyArn": arn});
-            report.check(&format!("detach {arn}"), account.iam("DetachUserPolicy", request).await);
+            let request =
+                iam::DetachUserPolicyRequest { user_name: Some(user.name.clone()), policy_arn: Some(arn.clone()) };
+            report.check(&format!("detach {arn}"), account.call(&request).await);
         }
     }
 
@@ -158,13 +164,9 @@ impl Person {
     }
 }
 
-fn time(member: &Value) -> Option<Timestamp> {
-    Timestamp::from_second(member.as_f64()? as i64).ok()
-}
-
 /// The ids of a user's access keys, each with true if it is active.
 pub(super) async fn access_keys(account: &Account, user: &str) -> Result<BTreeMap<String, bool>, CallError> {
-    let pages = account.pages("ListAccessKeys", json!({"UserName": user})).await?;
-    let keys = all_entries(&pages, "AccessKeyMetadata");
-    Ok(keys.map(|key| (text(&key["AccessKeyId"]).to_owned(), key["Status"] != "Inactive")).collect())
+    let request = iam::ListAccessKeysRequest { user_name: Some(user.to_owned()), ..Default::default() };
+    let keys = api::pages(account.api(), request).all(|page| page.access_key_metadata).await?;
+    Ok(keys.iter().map(|key| (key.access_key_id().to_owned(), key.status() != StatusType::Inactive)).collect())
 }

@@ -1,7 +1,7 @@
 //! What an offboarding has seen.
 
 use super::steps::Offboarding;
-use crate::account::{Account, text};
+use crate::account::Account;
 use access_history::{History, Row, State};
 use serde::Serialize;
 use serde_json::json;
@@ -176,5 +176,5 @@ impl Report {
 
 /// A variant as JSON names it.
 fn word(variant: impl Serialize) -> String {
-    text(&json!(variant)).to_owned()
+    json!(variant).as_str().expect("a variant without fields is a string").to_owned()
 }

@@ -5,7 +5,7 @@ use super::report::{Finding, Kind, Report};
 use crate::account::Account;
 use access_history::History;
 use jiff::Timestamp;
-use serde_json::json;
+use proto::sign_in::v1::RevokeSessionsRequest;
 use std::collections::BTreeSet;
 
 /// How far this machine's clock may be ahead of the nodes': more than a signature allows.
@@ -13,7 +13,7 @@ const CLOCK_SKEW_SECONDS_MAX: i64 = 15 * 60;
 
 /// Returns true if the revocation was committed.
 pub(super) async fn revoke(account: &Account, name: &str, report: &mut Report) -> bool {
-    let response = account.call("lockstep", "RevokeSessions", &json!({"Person": name})).await;
+    let response = account.call(&RevokeSessionsRequest { person: Some(name.to_owned()), role_name: None }).await;
     report.check(&format!("revoke the sessions of {name}"), response).is_some()
 }
 

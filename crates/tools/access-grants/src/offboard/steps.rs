@@ -3,7 +3,7 @@
 use super::person::{Identities, Person};
 use super::report::{Finding, Kind, Report};
 use super::{created, sessions};
-use crate::account::{Account, text};
+use crate::account::Account;
 use crate::history::LOST_RECORDS;
 use crate::regions::{OtherRegion, ask_other_regions};
 use access_history::History;
@@ -118,9 +118,9 @@ fn review_gaps(account: &Account, person: &Person, history: &History, report: &m
 fn review_other_identities(person: &Person, identities: &Identities, history: &History, report: &mut Report) {
     let other_ids = history.user_ids.iter().filter(|id| person.user_id() != Some(id.as_str()));
     for user in other_ids.filter_map(|id| identities.user(id)) {
-        let name = text(&user["UserName"]);
+        let name = user.user_name();
         let advice = format!("the user {name} had this name before. If it is the same person, offboard it too");
-        report.add(Finding::unknown(Kind::RenamedUser, text(&user["UserId"]), advice));
+        report.add(Finding::unknown(Kind::RenamedUser, user.user_id(), advice));
     }
 
     let is_user = person.user_id().is_some() || !history.user_ids.is_empty();
