@@ -8,7 +8,9 @@ use crate::output::{complain, note};
 use crate::values::{self, VersionedValue, with_remedy};
 use anyhow::{Context as _, Result, bail, ensure};
 use client::{CallError, Client, ValueRead};
-use serde_json::{Value, json};
+use proto::secretsmanager::v1::GetSecretValueRequest;
+use proto::ssm::v1::{GetParametersByPathRequest, Parameter};
+use serde_json::Value;
 use std::collections::BTreeMap;
 use std::io::ErrorKind;
 use std::os::unix::process::CommandExt as _;
@@ -107,8 +109,8 @@ async fn variables(client: &Client, arguments: &Exec) -> Result<BTreeMap<String,
 
 /// A secret that is a JSON object gives one variable per member. Any other gives one, named after the secret.
 fn secret_variables(id: &str, result: Result<Value, CallError>, arguments: &Exec) -> Result<BTreeMap<String, String>> {
-    let response = result.map_err(|error| with_remedy(error, &json!({ "SecretId": id })))?;
-    let found = VersionedValue::of_secret(&response)?;
+    let response = result.map_err(|error| with_remedy(error, id))?;
+    let found = VersionedValue::of_secret(api::decode::<GetSecretValueRequest>(&response)?);
     if let Some(cause) = values::json::error_in_object(&found.value) {
         // If its first name has no quotes, it can as well be a password, such as `{word:x}`.
         let text = String::from_utf8_lossy(&found.value);
@@ -132,13 +134,11 @@ fn secret_variables(id: &str, result: Result<Value, CallError>, arguments: &Exec
 
 /// Returns the names and values in a result of GetParametersByPath.
 fn parameters_in(result: Result<Value, CallError>) -> Result<Vec<(String, String)>> {
-    let Value::Array(parameters) = result?["Parameters"].take() else { bail!("the response has no parameters") };
+    let parameters = api::decode::<GetParametersByPathRequest>(&result?)?.parameters;
     ensure!(parameters.len() <= PARAMETERS_MAX, "there are more than {PARAMETERS_MAX} parameters");
 
-    let pair = |mut parameter: Value| match (parameter["Name"].take(), parameter["Value"].take()) {
-        (Value::String(name), Value::String(value)) => Ok((name, value)),
-        _ => bail!("a parameter has no name or no value"),
-    };
+    let pair =
+        |parameter: Parameter| parameter.name.zip(parameter.value).context("a parameter has no name or no value");
     parameters.into_iter().map(pair).collect()
 }
 

@@ -9,11 +9,10 @@ mod authority;
 use crate::output::{complain, note};
 use crate::{args, signals};
 use anyhow::{Context as _, Result, ensure};
-use base64::Engine as _;
-use base64::prelude::BASE64_STANDARD;
 use client::{CallError, Client};
 use futures::{StreamExt as _, TryStreamExt as _};
-use serde_json::{Value, json};
+use proto::Operation;
+use proto::kms::v1 as kms;
 use std::os::unix::fs::FileTypeExt as _;
 use std::os::unix::net::UnixStream;
 use std::path::Path;
@@ -110,20 +109,26 @@ impl Plugin {
     /// Encrypts, and decrypts the result. Only Decrypt returns the key material's id, which changes with a rotation. The round
     /// trip also proves that the ciphertext can be decrypted, before all secrets of a Kubernetes cluster depend on it.
     async fn encrypt_and_verify(&self, plaintext: &[u8]) -> Result<Encrypted, Status> {
-        let plaintext = BASE64_STANDARD.encode(plaintext);
-        let encrypted = self.call("Encrypt", json!({ "KeyId": self.key, "Plaintext": plaintext })).await?;
-        let key = text(&encrypted, "KeyId");
-        let ciphertext = text(&encrypted, "CiphertextBlob");
+        let key = Some(self.key.clone());
+        let request =
+            kms::EncryptRequest { key_id: key, plaintext: Some(plaintext.to_vec().into()), ..Default::default() };
+        let encrypted = self.call(&request).await?;
 
-        let decrypted = self.call("Decrypt", json!({ "KeyId": key, "CiphertextBlob": ciphertext })).await?;
-        if text(&decrypted, "Plaintext") != plaintext {
+        let request = kms::DecryptRequest {
+            key_id: encrypted.key_id,
+            ciphertext_blob: encrypted.ciphertext_blob,
+            ..Default::default()
+        };
+        let decrypted = self.call(&request).await?;
+        if decrypted.plaintext() != plaintext {
             return Err(Status::internal("the ciphertext decrypts to another plaintext"));
         }
-        Ok(Encrypted { ciphertext: decoded(ciphertext)?, key_id: key_id(key, text(&decrypted, "KeyMaterialId")) })
+        let key_id = key_id(request.key_id(), decrypted.key_material_id());
+        Ok(Encrypted { ciphertext: request.ciphertext_blob().to_vec(), key_id })
     }
 
-    async fn call(&self, operation: &str, request: Value) -> Result<Value, Status> {
-        self.client.call("kms", operation, &request).await.map_err(|cause| match cause {
+    async fn call<R: Operation>(&self, request: &R) -> Result<R::Output, Status> {
+        api::call(&self.client, request).await.map_err(|cause| match cause {
             CallError::NoAnswer(_) => Status::unavailable(cause.to_string()),
             CallError::Refused { .. } => Status::failed_precondition(cause.to_string()),
         })
@@ -152,9 +157,10 @@ impl KeyManagementService for Plugin {
         let DecryptRequest { ciphertext, key_id, .. } = request.into_inner();
         let key = key_of(&key_id, self.client.region())
             .ok_or_else(|| Status::invalid_argument("the key id is not from this plugin"))?;
-        let request = json!({ "KeyId": key, "CiphertextBlob": BASE64_STANDARD.encode(ciphertext) });
-        let decrypted = self.call("Decrypt", request).await?;
-        Ok(Response::new(DecryptResponse { plaintext: decoded(text(&decrypted, "Plaintext"))? }))
+        let request =
+            kms::DecryptRequest { key_id: Some(key), ciphertext_blob: Some(ciphertext.into()), ..Default::default() };
+        let decrypted = self.call(&request).await?;
+        Ok(Response::new(DecryptResponse { plaintext: decrypted.plaintext().to_vec() }))
     }
 }
 
@@ -172,14 +178,6 @@ fn key_of(key_id: &str, region: &str) -> Option<String> {
     let ["arn", partition, service, key_region, account, resource] = parts[..] else { return None };
     let region = if resource.starts_with("key/mrk-") { region } else { key_region };
     Some(format!("arn:{partition}:{service}:{region}:{account}:{resource}"))
-}
-
-fn text<'a>(response: &'a Value, member: &str) -> &'a str {
-    response[member].as_str().unwrap_or_default()
-}
-
-fn decoded(text: &str) -> Result<Vec<u8>, Status> {
-    BASE64_STANDARD.decode(text).map_err(|_| Status::internal("the cluster's response is not Base64"))
 }
 
 #[cfg(test)]

@@ -3,16 +3,18 @@
 use super::limits::SET_UP_PAUSE;
 use crate::args::Bench;
 use crate::progress;
-use crate::sandbox::{Sandbox, call};
+use crate::sandbox::{Retrying, Sandbox, call};
 use anyhow::{Context as _, Result, ensure};
+use api::{Api as _, Request};
+use base64::prelude::{BASE64_STANDARD, Engine as _};
 use client::{Client, Credentials, Scope, Signing};
 use http::header::CONTENT_TYPE;
 use http::{HeaderValue, Method};
 use load_generator::connection::{Call, authority};
 use load_generator::generator::Load;
 use load_generator::mix::{JsonRequest, Resources, Size, Step, plaintext, steps};
+use proto::kms::v1::EncryptRequest;
 use rustls::ClientConfig;
-use serde_json::json;
 use std::sync::Arc;
 
 /// The caller is the only tenant of the mix.
@@ -40,12 +42,19 @@ impl Workload {
         sandbox.reserve_secrets(arguments.names).await?;
 
         let client = sandbox.client().clone();
+        let server = Retrying(&client);
         for name in 0..names {
             ensure!(!sandbox.stop().is_requested(), "interrupted before the load began");
             let secret = resources.create_secret(name);
-            call(&client, "secretsmanager", "CreateSecret", secret).await.context("failed to create a secret")?;
+            server
+                .send(Request::new("secretsmanager", "CreateSecret", &secret))
+                .await
+                .context("failed to create a secret")?;
             let parameter = resources.put_parameter(name);
-            call(&client, "ssm", "PutParameter", parameter).await.context("failed to create a parameter")?;
+            server
+                .send(Request::new("ssm", "PutParameter", &parameter))
+                .await
+                .context("failed to create a parameter")?;
 
             progress.inc(1);
             tokio::time::sleep(SET_UP_PAUSE).await;
@@ -98,8 +107,9 @@ fn tls_config(arguments: &Bench) -> Result<Arc<ClientConfig>> {
 
 async fn create_key(sandbox: &Sandbox) -> Result<Resources> {
     let key_arn = sandbox.create_key().await?;
-    let request = json!({ "KeyId": key_arn, "Plaintext": plaintext(TENANT) });
-    let encrypted = call(sandbox.client(), "kms", "Encrypt", request).await.context("failed to encrypt")?;
+    let plaintext = Some(BASE64_STANDARD.decode(plaintext(TENANT))?.into());
+    let request = EncryptRequest { key_id: Some(key_arn.clone()), plaintext, ..Default::default() };
+    let encrypted = call(sandbox.client(), &request).await.context("failed to encrypt")?;
     Ok(Resources {
         tenant: TENANT,
         secret_prefix: sandbox.secret_prefix(),
@@ -107,6 +117,6 @@ async fn create_key(sandbox: &Sandbox) -> Result<Resources> {
         // The account's default keys would be created by their first use, and could not be deleted.
         storage_key: Some(key_arn.clone()),
         key_arn,
-        ciphertext: encrypted["CiphertextBlob"].as_str().context("Encrypt returned no ciphertext")?.to_owned(),
+        ciphertext: BASE64_STANDARD.encode(encrypted.ciphertext_blob.context("Encrypt returned no ciphertext")?),
     })
 }

@@ -11,7 +11,7 @@ use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use client::{CallError, Client, FailureKind, Follow};
 use crypto::Secret;
-use serde_json::{Value, json};
+use proto::acm::v1::ExportCertificateRequest;
 use std::process::ExitCode;
 use std::time::Duration;
 use tokio::process::Command;
@@ -138,19 +138,20 @@ impl Follower<'_> {
 
     async fn export(&self) -> Result<Bundle> {
         let passphrase = Secret::new(BASE64_STANDARD.encode(crypto::random_bytes::<32>()).into_bytes());
-        let encoded = BASE64_STANDARD.encode(passphrase.expose_secret());
-        let request = json!({ "CertificateArn": self.arguments.arn, "Passphrase": encoded });
-        let mut response = self.client.call("acm", "ExportCertificate", &request).await?;
-
-        let mut text = |member: &str| match response[member].take() {
-            Value::String(text) => text,
-            _ => String::new(),
+        let request = ExportCertificateRequest {
+            certificate_arn: Some(self.arguments.arn.clone()),
+            passphrase: Some(passphrase.expose_secret().to_vec().into()),
         };
-        let certificate = text("Certificate");
-        let chain = text("CertificateChain");
-        let private_key = text("PrivateKey");
+        let response = api::call(&self.client, &request).await?;
+
+        let certificate = response.certificate().to_owned();
+        let chain = response.certificate_chain().to_owned();
         ensure!(!certificate.is_empty(), "the response has no certificate");
-        Ok(Bundle { certificate, chain, private_key: crypto::decrypt_private_key(&private_key, &passphrase)? })
+        Ok(Bundle {
+            certificate,
+            chain,
+            private_key: crypto::decrypt_private_key(response.private_key(), &passphrase)?,
+        })
     }
 
     /// The name in `InUseBy`.

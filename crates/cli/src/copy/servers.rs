@@ -3,12 +3,14 @@
 use crate::args::CopyOptions;
 use crate::server::Server;
 use anyhow::{Context as _, Result};
+use api::{Api as _, CallError};
 use client::{AwsClient, Environment, Settings};
-use serde_json::json;
+use proto::secretsmanager::v1::ListSecretsRequest;
+use proto::ssm::v1::DescribeParametersRequest;
 use std::collections::BTreeMap;
 use transfer::plan::{Differences, Home, Mode};
 use transfer::route::Route;
-use transfer::{Api as _, CallError, Destination, Kind, Request};
+use transfer::{Destination, Kind};
 
 pub struct Servers {
     pub from: Server,
@@ -114,12 +116,15 @@ impl Clients {
 
 /// Makes a call that every server of this kind of value knows. A rejection is a response, so it needs no permission.
 async fn check_responds(server: &Server, kind: Kind) -> Result<(), CallError> {
-    let (service, operation) = match kind {
-        Kind::Parameter => ("ssm", "DescribeParameters"),
-        Kind::Secret => ("secretsmanager", "ListSecrets"),
+    let max_results = Some(1);
+    let listed = match kind {
+        Kind::Parameter => {
+            api::call(server, &DescribeParametersRequest { max_results, ..Default::default() }).await.map(drop)
+        }
+        Kind::Secret => api::call(server, &ListSecretsRequest { max_results, ..Default::default() }).await.map(drop),
     };
-    match server.send(Request::new(service, operation, &json!({"MaxResults": 1}))).await {
-        Ok(_) | Err(CallError::Refused { .. }) => Ok(()),
+    match listed {
+        Ok(()) | Err(CallError::Refused { .. }) => Ok(()),
         Err(cause) => Err(cause),
     }
 }

@@ -4,9 +4,9 @@ use super::message::{self, Context, Reader, WrappedKey};
 use crate::args::Stream;
 use crate::files::{self, Replacement};
 use anyhow::{Context as _, Result, anyhow, ensure};
-use base64::prelude::{BASE64_STANDARD, Engine as _};
+use api::required;
 use client::Client;
-use serde_json::{Value, json};
+use proto::kms::v1::{DataKeySpec, DecryptRequest, GenerateDataKeyRequest};
 use std::io::{BufWriter, IsTerminal as _, Write};
 use std::path::Path;
 
@@ -26,11 +26,16 @@ pub(super) async fn encrypt(key: &str, stream: &Stream) -> Result<()> {
     );
 
     let mut input = files::open(&stream.file)?;
-    let request = json!({"KeyId": key, "KeySpec": "AES_256", "EncryptionContext": context});
-    let response = stream.caller.client()?.call("kms", "GenerateDataKey", &request).await?;
-    let arn = response["KeyId"].as_str().unwrap_or_default().to_owned();
-    let wrapped = WrappedKey { arn, ciphertext: bytes(&response["CiphertextBlob"])? };
-    let data_key = bytes(&response["Plaintext"])?;
+    let request = GenerateDataKeyRequest {
+        key_id: Some(key.to_owned()),
+        key_spec: Some(DataKeySpec::Aes256.into()),
+        encryption_context: context.clone(),
+        ..Default::default()
+    };
+    let response = api::call(&stream.caller.client()?, &request).await?;
+    let ciphertext = required(response.ciphertext_blob, "CiphertextBlob")?.into();
+    let wrapped = WrappedKey { arn: required(response.key_id, "KeyId")?, ciphertext };
+    let data_key = required(response.plaintext, "Plaintext")?;
 
     write(stream, |out| message::encrypt(&data_key, &wrapped, &context, &mut input, out))
 }
@@ -50,11 +55,14 @@ pub(super) async fn decrypt(key: Option<String>, stream: &Stream) -> Result<()> 
 async fn decrypt_data_key(client: &Client, key: Option<String>, reader: &Reader) -> Result<Vec<u8>> {
     let mut last_error = anyhow!("the message has no data key encrypted by KMS");
     for wrapped in reader.keys.iter().take(KEYS_MAX) {
-        let key = key.as_ref().unwrap_or(&wrapped.arn);
-        let blob = BASE64_STANDARD.encode(&wrapped.ciphertext);
-        let request = json!({"KeyId": key, "CiphertextBlob": blob, "EncryptionContext": reader.context});
-        match client.call("kms", "Decrypt", &request).await {
-            Ok(response) => return bytes(&response["Plaintext"]),
+        let request = DecryptRequest {
+            key_id: Some(key.as_ref().unwrap_or(&wrapped.arn).clone()),
+            ciphertext_blob: Some(wrapped.ciphertext.clone().into()),
+            encryption_context: reader.context.clone(),
+            ..Default::default()
+        };
+        match api::call(client, &request).await {
+            Ok(response) => return Ok(required(response.plaintext, "Plaintext")?.into()),
             Err(error) if error.is("InvalidCiphertextException") => {
                 last_error = anyhow!(error).context(context_mismatch(reader));
             }
@@ -71,10 +79,6 @@ fn context_mismatch(reader: &Reader) -> String {
         return "the message needs --context with its required encryption context, or is damaged".to_owned();
     }
     format!("the message's context does not have {}, or the message needs a further --context", pairs.join(" or "))
-}
-
-fn bytes(member: &Value) -> Result<Vec<u8>> {
-    BASE64_STANDARD.decode(member.as_str().unwrap_or_default()).map_err(|_| anyhow!("the response is malformed"))
 }
 
 /// Lets `fill` write to standard output or to `--out`. The file is replaced only if `fill` succeeds.

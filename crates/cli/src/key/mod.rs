@@ -6,9 +6,11 @@ mod signature;
 
 use crate::args::{Key, Shown};
 use crate::output::{self, Output};
-use crate::values::pages;
 use anyhow::{Context as _, Result, bail};
+use api::{Api as _, CallError, Request};
 use client::Client;
+use proto::Operation;
+use proto::kms::v1::{self as kms, KeyUsageType};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
@@ -40,15 +42,17 @@ pub(crate) fn id(name: &str) -> String {
 
 async fn list(shown: &Shown) -> Result<()> {
     let client = shown.caller.client()?;
-    let mut aliases: BTreeMap<String, Vec<Value>> = BTreeMap::new();
-    for mut alias in pages(&client, ["kms", "ListAliases", "Aliases"], json!({"Limit": 100})).await? {
-        aliases.entry(alias["TargetKeyId"].to_string()).or_default().push(alias["AliasName"].take());
+    let request = kms::ListAliasesRequest { limit: Some(100), ..Default::default() };
+    let mut aliases: BTreeMap<Option<String>, Vec<Value>> = BTreeMap::new();
+    for alias in api::pages(&client, request).all(|page| page.aliases).await? {
+        aliases.entry(alias.target_key_id).or_default().push(alias.alias_name.into());
     }
 
-    let keys = pages(&client, ["kms", "ListKeys", "Keys"], json!({"Limit": 1_000})).await?;
-    let row = |mut key: Value| {
-        let aliases = aliases.remove(&key["KeyId"].to_string()).unwrap_or_default();
-        [key["KeyId"].take(), aliases.into()]
+    let request = kms::ListKeysRequest { limit: Some(1_000), ..Default::default() };
+    let keys = api::pages(&client, request).all(|page| page.keys).await?;
+    let row = |key: kms::KeyListEntry| {
+        let aliases = aliases.remove(&key.key_id).unwrap_or_default();
+        [key.key_id.into(), aliases.into()]
     };
     Ok(output::print_list(shown.output, ["ID", "ALIASES"], keys.into_iter().map(row).collect())?)
 }
@@ -59,19 +63,20 @@ async fn create(name: &str, spec: &str, description: Option<String>, shown: &Sho
     check_free(&client, &alias).await?;
 
     let usage = match spec {
-        "SYMMETRIC_DEFAULT" => "ENCRYPT_DECRYPT",
-        _ if spec.starts_with("HMAC_") => "GENERATE_VERIFY_MAC",
-        _ => "SIGN_VERIFY",
+        "SYMMETRIC_DEFAULT" => KeyUsageType::EncryptDecrypt,
+        _ if spec.starts_with("HMAC_") => KeyUsageType::GenerateVerifyMac,
+        _ => KeyUsageType::SignVerify,
     };
-    let request = json!({"KeySpec": spec, "KeyUsage": usage, "Description": description});
-    let key = client.call("kms", "CreateKey", &request).await?["KeyMetadata"].take();
-    let arn = key["Arn"].as_str().unwrap_or_default();
+    let request = kms::CreateKeyRequest { key_usage: Some(usage.into()), description, ..Default::default() };
+    let key = api::required(call_with(&client, &request, "KeySpec", spec).await?.key_metadata, "KeyMetadata")?;
+    let arn = key.arn();
 
-    let named = client.call("kms", "CreateAlias", &json!({"AliasName": alias, "TargetKeyId": arn})).await;
+    let request = kms::CreateAliasRequest { alias_name: Some(alias.clone()), target_key_id: Some(arn.to_owned()) };
+    let named = api::call(&client, &request).await;
     named.with_context(|| format!("the key {arn} was created, but has no alias"))?;
 
     Ok(match shown.output {
-        Output::Json => output::print_json_line(&json!({"id": key["KeyId"], "arn": arn, "alias": alias})),
+        Output::Json => output::print_json_line(&json!({"id": key.key_id, "arn": arn, "alias": alias})),
         Output::Table => output::print(arn),
     }?)
 }
@@ -84,9 +89,25 @@ async fn check_free(client: &Client, alias: &str) -> Result<()> {
         bail!("an alias has up to 250 letters, digits and /_-, and does not begin with aws/");
     }
 
-    match client.call("kms", "DescribeKey", &json!({"KeyId": alias})).await {
+    match describe(client, alias).await {
         Ok(_) => bail!("{alias} exists"),
         Err(error) if error.is("NotFound") || error.is("AccessDenied") => Ok(()),
         Err(error) => Err(error.into()),
     }
+}
+
+async fn describe(client: &Client, key: &str) -> Result<kms::DescribeKeyResponse, CallError> {
+    api::call(client, &kms::DescribeKeyRequest { key_id: Some(key.to_owned()), ..Default::default() }).await
+}
+
+/// Calls an operation with the user's word for an enumeration. The server validates it, and may know more values than this program.
+async fn call_with<R: Operation>(
+    client: &Client,
+    request: &R,
+    member: &str,
+    word: &str,
+) -> Result<R::Output, CallError> {
+    let mut body = api::encode(request);
+    body[member] = word.into();
+    api::decode::<R>(&client.send(Request::new(R::SERVICE, R::NAME, &body)).await?)
 }

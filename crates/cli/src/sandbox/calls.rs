@@ -2,14 +2,29 @@
 
 use super::limits::{CALL_PAUSE, RETRY_PAUSE, RETRY_TIME_MAX};
 use anyhow::{Context as _, Result};
-use client::{CallError, Client};
-use serde::Deserialize;
-use serde_json::{Value, json};
+use api::{Api, CallError, Request, required};
+use client::Client;
+use proto::Operation;
+use proto::ssm::v1::GetParametersByPathRequest;
+use serde_json::Value;
 use tokio::time::{Instant, sleep};
 
-/// Calls an operation by name, and retries it while it gets no response. The client itself retries throttled calls.
-pub async fn call(client: &Client, service: &str, operation: &str, request: Value) -> Result<Value, CallError> {
-    retry_unanswered(|| client.call(service, operation, &request)).await
+/// Retries a call while it gets no response. The client itself retries throttled calls.
+pub struct Retrying<'a>(pub &'a Client);
+
+#[async_trait::async_trait]
+impl Api for Retrying<'_> {
+    async fn send(&self, request: Request<'_>) -> Result<Value, CallError> {
+        retry_unanswered(|| self.0.send(request)).await
+    }
+
+    fn region(&self) -> &str {
+        self.0.region()
+    }
+}
+
+pub async fn call<R: Operation>(client: &Client, request: &R) -> Result<R::Output, CallError> {
+    api::call(&Retrying(client), request).await
 }
 
 pub async fn retry_unanswered<T, F>(mut attempt: impl FnMut() -> F) -> Result<T, CallError>
@@ -26,33 +41,30 @@ where
 }
 
 /// A parameter in a list.
-#[derive(Deserialize, PartialEq)]
-#[serde(rename_all = "PascalCase")]
+#[derive(PartialEq)]
 pub struct Listed {
     pub name: String,
     /// Unix time in seconds, by the cluster's clock.
     pub last_modified_date: f64,
 }
 
-#[derive(Deserialize)]
-#[serde(rename_all = "PascalCase")]
-struct Page {
-    parameters: Vec<Listed>,
-    next_token: Option<String>,
-}
-
 /// Lists all parameters below a path.
 pub async fn list_parameters(client: &Client, path: &str) -> Result<Vec<Listed>> {
-    let failed = || format!("failed to list the parameters below {path}");
-    let mut request = json!({ "Path": path, "Recursive": true });
-    let mut parameters = Vec::new();
-    loop {
-        let response = call(client, "ssm", "GetParametersByPath", request.clone()).await.with_context(failed)?;
-        let page: Page = serde_json::from_value(response).with_context(failed)?;
-        parameters.extend(page.parameters);
+    let request =
+        GetParametersByPathRequest { path: Some(path.to_owned()), recursive: Some(true), ..Default::default() };
+    let server = Retrying(client);
+    let mut pages = api::pages(&server, request);
 
-        let Some(token) = page.next_token else { return Ok(parameters) };
-        request["NextToken"] = token.into();
-        sleep(CALL_PAUSE).await;
+    let mut parameters = Vec::new();
+    while let Some(page) = pages.next().await.with_context(|| format!("failed to list the parameters below {path}"))? {
+        for parameter in page.parameters {
+            let date = required(parameter.last_modified_date, "LastModifiedDate")?;
+            let last_modified_date = date.seconds as f64 + f64::from(date.nanos) / 1e9;
+            parameters.push(Listed { name: required(parameter.name, "Name")?, last_modified_date });
+        }
+        if !pages.is_done() {
+            sleep(CALL_PAUSE).await;
+        }
     }
+    Ok(parameters)
 }

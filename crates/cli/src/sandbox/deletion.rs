@@ -1,13 +1,15 @@
 //! Deletes the resources of one run. It can be interrupted and repeated, also by two processes at once.
 
-use super::calls::{call, list_parameters};
+use super::calls::{Retrying, call, list_parameters};
 use super::limits::{CALL_PAUSE, DELETED_NAMES_MAX, DELETION_PASSES_MAX, KEY_DELETION_DAYS, KEY_PAUSE, SECRETS_MAX};
 use super::names::Names;
 use super::resources::Record;
 use crate::progress;
 use anyhow::{Context as _, Result, bail, ensure};
 use client::{CallError, Client};
-use serde_json::json;
+use proto::kms::v1::{self as kms, KeyState};
+use proto::secretsmanager::v1::DeleteSecretRequest;
+use proto::ssm::v1::DeleteParametersRequest;
 use tokio::time::sleep;
 
 pub async fn delete_run(client: &Client, names: &Names, record: &Record) -> Result<()> {
@@ -51,8 +53,8 @@ async fn list_without_record(client: &Client, names: &Names) -> Result<Vec<Strin
 }
 
 async fn delete_batch(client: &Client, parameters: &[String]) -> Result<()> {
-    let request = json!({ "Names": parameters });
-    call(client, "ssm", "DeleteParameters", request).await.context("failed to delete parameters")?;
+    let request = DeleteParametersRequest { names: parameters.to_vec() };
+    call(client, &request).await.context("failed to delete parameters")?;
     Ok(())
 }
 
@@ -61,8 +63,12 @@ async fn delete_secrets(client: &Client, names: &Names, record: &Record) -> Resu
     for number in 0..record.secrets {
         let name = names.secret(number);
         // A forced deletion also succeeds if the secret was never created.
-        let request = json!({ "SecretId": name, "ForceDeleteWithoutRecovery": true });
-        let deleted = call(client, "secretsmanager", "DeleteSecret", request).await;
+        let request = DeleteSecretRequest {
+            secret_id: Some(name.clone()),
+            force_delete_without_recovery: Some(true),
+            recovery_window_in_days: None,
+        };
+        let deleted = call(client, &request).await;
         deleted.with_context(|| format!("failed to delete the secret {name}"))?;
         sleep(CALL_PAUSE).await;
     }
@@ -93,11 +99,11 @@ async fn delete_keys(client: &Client, names: &Names, record: &Record) -> Result<
 /// Returns all keys of the account that have the run's tag.
 async fn search_keys(client: &Client, names: &Names) -> Result<Vec<String>> {
     let mut own_keys = Vec::new();
-    let mut request = json!({});
-    loop {
-        let page = call(client, "kms", "ListKeys", request).await?;
-        for entry in page["Keys"].as_array().context("the response has no list")? {
-            let key = entry["KeyArn"].as_str().context("a listed key has no ARN")?;
+    let server = Retrying(client);
+    let mut pages = api::pages(&server, kms::ListKeysRequest::default());
+    while let Some(page) = pages.next().await? {
+        for entry in &page.keys {
+            let key = entry.key_arn.as_deref().context("a listed key has no ARN")?;
             match has_tag(client, names, key).await {
                 Ok(true) => own_keys.push(key.to_owned()),
                 Ok(false) => {}
@@ -106,27 +112,27 @@ async fn search_keys(client: &Client, names: &Names) -> Result<Vec<String>> {
                 Err(error) => return Err(error.into()),
             }
         }
-
-        let Some(marker) = page["NextMarker"].as_str() else { return Ok(own_keys) };
-        request = json!({ "Marker": marker });
     }
+    Ok(own_keys)
 }
 
 async fn has_tag(client: &Client, names: &Names, key: &str) -> Result<bool, CallError> {
-    let own_tag = json!({ "TagKey": names.tool.prefix(), "TagValue": names.id });
-    match call(client, "kms", "ListResourceTags", json!({ "KeyId": key })).await {
-        Ok(response) => Ok(response["Tags"].as_array().is_some_and(|tags| tags.contains(&own_tag))),
+    match call(client, &kms::ListResourceTagsRequest { key_id: Some(key.to_owned()), ..Default::default() }).await {
+        Ok(response) => Ok(response.tags.contains(&names.tag())),
         Err(error) if error.is("NotFound") => Ok(false),
         Err(error) => Err(error),
     }
 }
 
 async fn schedule_deletion(client: &Client, key: &str) -> Result<(), CallError> {
-    let request = json!({ "KeyId": key, "PendingWindowInDays": KEY_DELETION_DAYS });
-    match call(client, "kms", "ScheduleKeyDeletion", request).await {
+    let key_id = Some(key.to_owned());
+    let request =
+        kms::ScheduleKeyDeletionRequest { key_id: key_id.clone(), pending_window_in_days: Some(KEY_DELETION_DAYS) };
+    match call(client, &request).await {
         Err(error) if error.is("KMSInvalidState") => {
-            let described = call(client, "kms", "DescribeKey", json!({ "KeyId": key })).await?;
-            if described["KeyMetadata"]["KeyState"] == "PendingDeletion" { Ok(()) } else { Err(error) }
+            let described = call(client, &kms::DescribeKeyRequest { key_id, ..Default::default() }).await?;
+            let state = described.key_metadata.map(|metadata| metadata.key_state());
+            if state == Some(KeyState::PendingDeletion) { Ok(()) } else { Err(error) }
         }
         outcome => outcome.map(drop),
     }

@@ -6,7 +6,7 @@ use crate::output;
 use anyhow::{Result, bail, ensure};
 use client::{CallError, Client, Settings};
 use load_generator::connection::authority;
-use serde_json::json;
+use proto::ssm::v1::GetParameterRequest;
 use tokio::time::{Instant, sleep, timeout_at};
 
 /// One URL, with a client that calls no other.
@@ -59,11 +59,11 @@ impl Endpoint {
     /// because a run may begin during a fault.
     pub(super) async fn expect_parameter(&self, name: &str) -> Result<()> {
         let url = &self.url;
-        let request = json!({ "Name": name });
+        let request = GetParameterRequest { name: Some(name.to_owned()), with_decryption: None };
         let deadline = Instant::now() + RECORD_WAIT_MAX;
 
         let mut was_missing = false;
-        while let Ok(outcome) = timeout_at(deadline, self.client.call("ssm", "GetParameter", &request)).await {
+        while let Ok(outcome) = timeout_at(deadline, api::call(&self.client, &request)).await {
             match outcome {
                 Ok(_) => return Ok(()),
                 Err(CallError::NoAnswer(_)) => break,

@@ -13,8 +13,8 @@ use crate::progress;
 use anyhow::{Context as _, Result, ensure};
 use client::Client;
 use jiff::Timestamp;
+use proto::ssm::v1::GetParameterRequest;
 use serde::Serialize;
-use serde_json::json;
 use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
@@ -58,8 +58,8 @@ pub async fn delete(client: &Client, names: &Names) -> Result<()> {
 }
 
 async fn read_record(client: &Client, names: &Names) -> Result<Record> {
-    match call(client, "ssm", "GetParameter", json!({ "Name": names.record() })).await {
-        Ok(response) => Ok(serde_json::from_str(response["Parameter"]["Value"].as_str().unwrap_or_default())?),
+    match call(client, &GetParameterRequest { name: Some(names.record()), with_decryption: None }).await {
+        Ok(response) => Ok(serde_json::from_str(api::required(response.parameter, "Parameter")?.value())?),
         // A delayed write has created a parameter again after the run's own clean-up.
         Err(error) if error.is("ParameterNotFound") => Ok(Record::default()),
         Err(error) => Err(error.into()),

@@ -10,7 +10,7 @@ use crate::output;
 use anyhow::{Context as _, Result, anyhow};
 use client::Client;
 use futures::future::try_join_all;
-use serde_json::json;
+use proto::sts::v1::GetCallerIdentityRequest;
 use std::process::ExitCode;
 use tokio::sync::Notify;
 
@@ -25,10 +25,10 @@ pub async fn run(
     let endpoints = arguments.endpoints()?;
     let client = arguments.client()?;
     // The only call that does not wait for the end of an outage, so that a wrong URL fails quickly.
-    let identity = client.call("sts", "GetCallerIdentity", &json!({})).await?;
+    let identity = api::call(&client, &GetCallerIdentityRequest {}).await?;
 
     if arguments.print_policy {
-        let caller_arn = identity["Arn"].as_str().context("GetCallerIdentity returned no ARN")?;
+        let caller_arn = identity.arn.as_deref().context("GetCallerIdentity returned no ARN")?;
         output::print(&format!("{:#}", policy::document(tool, client.region(), caller_arn)?))?;
         return Ok(ExitCode::SUCCESS);
     }

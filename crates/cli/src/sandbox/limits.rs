@@ -43,7 +43,7 @@ pub const DELETION_PASSES_MAX: usize = 5;
 pub const DELETED_NAMES_MAX: usize = 10;
 
 /// The shortest waiting period of ScheduleKeyDeletion, as in AWS.
-pub const KEY_DELETION_DAYS: u32 = 7;
+pub const KEY_DELETION_DAYS: i32 = 7;
 
 /// Signals within this time count as one.
 pub const SIGNAL_REPEAT_MAX: Duration = Duration::from_millis(300);

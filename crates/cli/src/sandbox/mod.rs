@@ -15,7 +15,7 @@ mod policy;
 mod resources;
 mod stop;
 
-pub(crate) use calls::call;
+pub(crate) use calls::{Retrying, call};
 pub(crate) use endpoints::Endpoint;
 pub(crate) use lifecycle::run;
 pub use names::RunId;

@@ -69,6 +69,11 @@ pub struct Names {
 }
 
 impl Names {
+    /// The tag of the run's keys.
+    pub fn tag(&self) -> proto::kms::v1::Tag {
+        proto::kms::v1::Tag { tag_key: Some(self.tool.prefix()), tag_value: Some(self.id.to_string()) }
+    }
+
     pub fn parameter_path(&self) -> String {
         format!("/{}", self.secret_prefix())
     }

@@ -8,6 +8,8 @@ use super::stop::Stop;
 use anyhow::{Context as _, Result};
 use client::{CallError, Client};
 use jiff::Timestamp;
+use proto::kms::v1::CreateKeyRequest;
+use proto::ssm::v1::{ParameterType, PutParameterRequest};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use tokio::sync::{Mutex, Notify};
@@ -94,28 +96,23 @@ impl Sandbox {
     }
 
     async fn try_create_key(&self) -> Result<String, CallError> {
-        let request = json!({
-            "Description": format!("Temporary key of lockstep {}", self.names.tool.command),
-            "Tags": [{ "TagKey": self.names.tool.prefix(), "TagValue": self.id() }],
-        });
+        let description = Some(format!("Temporary key of lockstep {}", self.names.tool.command));
+        let request = CreateKeyRequest { description, tags: vec![self.names.tag()], ..Default::default() };
         self.update(|record| record.unknown_keys += 1).await?;
 
-        let outcome = self.client.call("kms", "CreateKey", &request).await;
+        let outcome = api::call(&self.client, &request).await;
         // Other errors, such as throttling, can follow an attempt that has created the key.
         if outcome.as_ref().is_err_and(|error| error.is("AccessDenied") || error.is("LimitExceeded")) {
             self.update(|record| record.unknown_keys -= 1).await?;
         }
-        let response = outcome?;
-        let Some(arn) = response["KeyMetadata"]["Arn"].as_str() else {
-            return Err(CallError::NoAnswer("the response has no ARN".to_owned()));
-        };
+        let arn = api::required(outcome?.key_metadata.and_then(|metadata| metadata.arn), "ARN")?;
 
         let add_key = |record: &mut Record| {
             record.unknown_keys -= 1;
-            record.keys.push(arn.to_owned());
+            record.keys.push(arn.clone());
         };
         self.update(add_key).await?;
-        Ok(arn.to_owned())
+        Ok(arn)
     }
 
     /// True if the run was ever silent for so long that another one may have deleted its resources.
@@ -139,9 +136,14 @@ impl Sandbox {
         let mut state = self.state.lock().await;
         change(&mut state.record);
 
-        let value = json!(state.record).to_string();
-        let request = json!({ "Name": self.names.record(), "Type": "String", "Value": value, "Overwrite": true });
-        call(&self.client, "ssm", "PutParameter", request).await?;
+        let request = PutParameterRequest {
+            name: Some(self.names.record()),
+            r#type: Some(ParameterType::String.into()),
+            value: Some(json!(state.record).to_string()),
+            overwrite: Some(true),
+            ..Default::default()
+        };
+        call(&self.client, &request).await?;
 
         state.had_lapsed = state.has_lapsed();
         state.renewed_at = Timestamp::now();

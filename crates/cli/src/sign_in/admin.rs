@@ -5,6 +5,7 @@ use crate::output::{self, Output};
 use crate::{args, other_regions};
 use anyhow::{Context as _, Result, ensure};
 use client::Client;
+use proto::iam::v1 as iam;
 use proto::sign_in::v1::{
     DeleteSignInProviderRequest, ListSignInProvidersRequest, ListSignedInPeopleRequest, ListSignedInPeopleResponse,
     PutSignInDeviceClientRequest, PutSignInProviderRequest, RevokeSessionsRequest,
@@ -140,7 +141,8 @@ async fn connect(arguments: args::Connect) -> Result<()> {
     let put = response(client.sign_in().put_sign_in_provider(request).await);
     // Remove the new IAM provider after a rejection. Without a response, the call may have succeeded and need it.
     if is_new && put.as_ref().is_err_and(|cause| !cause.is::<NoAnswer>()) {
-        let _ = client.call("iam", "DeleteOpenIDConnectProvider", &json!({"OpenIDConnectProviderArn": arn})).await;
+        let request = iam::DeleteOpenIdConnectProviderRequest { open_id_connect_provider_arn: Some(arn.clone()) };
+        let _ = api::call(&client, &request).await;
     }
     put?;
 
@@ -163,19 +165,20 @@ async fn connect(arguments: args::Connect) -> Result<()> {
 /// Creates the OIDC provider in IAM if it is missing, and returns true if it was. An existing provider keeps its
 /// thumbprints, because workloads may depend on them.
 async fn create_provider(client: &Client, url: &str, arn: &str, thumbprints: &[String]) -> Result<bool> {
-    let found = match client.call("iam", "GetOpenIDConnectProvider", &json!({"OpenIDConnectProviderArn": arn})).await {
+    let request = iam::GetOpenIdConnectProviderRequest { open_id_connect_provider_arn: Some(arn.to_owned()) };
+    let found = match api::call(client, &request).await {
         Err(error) if error.is("NoSuchEntity") => {
-            client
-                .call("iam", "CreateOpenIDConnectProvider", &json!({"Url": url, "ThumbprintList": thumbprints}))
+            let url = Some(url.to_owned());
+            let thumbprint_list = thumbprints.to_vec();
+            api::call(client, &iam::CreateOpenIdConnectProviderRequest { url, thumbprint_list, ..Default::default() })
                 .await?;
             return Ok(true);
         }
         found => found?,
     };
 
-    let known = found["ThumbprintList"].as_array().cloned().unwrap_or_default();
     ensure!(
-        thumbprints.iter().all(|thumbprint| known.contains(&json!(thumbprint))),
+        thumbprints.iter().all(|thumbprint| found.thumbprint_list.contains(thumbprint)),
         "{arn} exists with other thumbprints. Change them with `aws iam update-open-id-connect-provider-thumbprint`"
     );
     Ok(false)

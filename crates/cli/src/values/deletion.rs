@@ -1,31 +1,34 @@
 //! `delete` and `restore` of a name, and `destroy` of one version of a secret.
 
 use super::outcome::Outcome;
-use super::store::{Kind, Store, text, time};
+use super::store::{Kind, Store, time};
 use crate::args::{ChangeOptions, Destroy};
 use crate::output;
 use anyhow::{Context as _, Result, bail, ensure};
 use client::Client;
 use proto::secret_versions::v1::DestroySecretVersionRequest;
-use serde_json::json;
+use proto::secretsmanager::v1::{DeleteSecretRequest, DescribeSecretRequest, RestoreSecretRequest};
+use proto::ssm::v1::{DeleteParameterRequest, GetParameterRequest};
 
 pub(super) async fn delete(store: &Store, name: &str, yes: bool, options: &ChangeOptions) -> Result<()> {
+    let id = Some(name.to_owned());
     if options.dry_run {
         match store.kind {
-            Kind::Secret => store.call("DescribeSecret", json!({"SecretId": name})).await?,
-            Kind::Parameter => store.call("GetParameter", json!({"Name": name})).await?,
-        };
+            Kind::Secret => drop(store.describe_secret(name).await?),
+            Kind::Parameter => drop(store.call(name, &GetParameterRequest { name: id, with_decryption: None }).await?),
+        }
         return Outcome::without_version(name, format!("Would delete {name} with all of its versions.")).print(options);
     }
 
     ensure!(yes || output::confirm(&format!("Delete {name} with all of its versions?"))?, "nothing was deleted");
     let summary = match store.kind {
         Kind::Secret => {
-            let deleted = store.call("DeleteSecret", json!({"SecretId": name})).await?;
-            format!("Until {}, `lockstep secret restore {name}` brings it back.", text(&time(&deleted["DeletionDate"])))
+            let deleted = store.call(name, &DeleteSecretRequest { secret_id: id, ..Default::default() }).await?;
+            let date = api::required(time(deleted.deletion_date), "DeletionDate")?;
+            format!("Until {date}, `lockstep secret restore {name}` brings it back.")
         }
         Kind::Parameter => {
-            store.call("DeleteParameter", json!({"Name": name})).await?;
+            store.call(name, &DeleteParameterRequest { name: id }).await?;
             format!("{name} is deleted.")
         }
     };
@@ -38,8 +41,12 @@ pub(super) async fn delete(store: &Store, name: &str, yes: bool, options: &Chang
 /// If the call fails.
 pub async fn restore_secret(name: &str, options: &ChangeOptions) -> Result<()> {
     let client = options.shown.caller.client()?;
-    let operation = if options.dry_run { "DescribeSecret" } else { "RestoreSecret" };
-    client.call("secretsmanager", operation, &json!({"SecretId": name})).await.with_context(|| name.to_owned())?;
+    let secret_id = Some(name.to_owned());
+    let outcome = match options.dry_run {
+        true => api::call(&client, &DescribeSecretRequest { secret_id }).await.map(drop),
+        false => api::call(&client, &RestoreSecretRequest { secret_id }).await.map(drop),
+    };
+    outcome.with_context(|| name.to_owned())?;
 
     let summary = if options.dry_run { format!("Would restore {name}.") } else { format!("{name} is restored.") };
     Outcome::without_version(name, summary).print(options)

@@ -5,10 +5,10 @@
 use super::logins::{self, Login, Validity};
 use super::outcome::Outcome;
 use super::rotate::{Rotator, holder};
-use super::store::{pages, text};
 use crate::args::RotateSecret;
 use crate::output::{self, Output};
 use anyhow::{Result, ensure};
+use proto::secret_versions::v1::{ListSecretLoginsRequest, ProbeSecretLoginRequest};
 use serde::Serialize;
 use serde_json::json;
 use std::process::ExitCode;
@@ -85,23 +85,22 @@ pub(super) async fn run(rotator: &Rotator<'_>) -> Result<ExitCode> {
 
 /// Every version. A server without ListSecretLogins knows nothing about their logins.
 async fn list(rotator: &Rotator<'_>) -> Result<Vec<Login>> {
-    if let Some(logins) = logins::list(&rotator.store, json!({"SecretId": rotator.arn})).await? {
+    let request = ListSecretLoginsRequest::default().with_secret_id(&rotator.arn);
+    if let Some(logins) = logins::list(&rotator.store, &request).await? {
         return Ok(logins);
     }
-    let request = json!({"SecretId": rotator.arn, "IncludeDeprecated": true});
-    let versions =
-        pages(&rotator.store.client, ["secretsmanager", "ListSecretVersionIds", "Versions"], request).await?;
+    let versions = rotator.store.secret_versions(&rotator.arn).await?;
     let unknown = |version_id| Login { version_id, validity: Validity::Unknown, was_ended: false };
-    Ok(versions.iter().map(|version| unknown(text(&version["VersionId"]))).collect())
+    Ok(versions.iter().map(|version| unknown(version.version_id().to_owned())).collect())
 }
 
 async fn probe(rotator: &Rotator<'_>, version: String) -> Probe {
-    let request = json!({"SecretId": rotator.arn, "VersionId": version});
-    let reason = match rotator.store.call("ProbeSecretLogin", request).await {
-        Ok(response) => match response["Result"].as_str() {
+    let request = ProbeSecretLoginRequest::default().with_secret_id(&rotator.arn).with_version_id(&version);
+    let reason = match rotator.store.call(&rotator.arn, &request).await {
+        Ok(response) => match response.result.as_deref() {
             Some("REJECTED") => return Probe { version, login: Verdict::Rejected, reason: None },
             Some("ACCEPTED") => return Probe { version, login: Verdict::Works, reason: None },
-            _ => text(&response["Reason"]),
+            _ => response.reason().to_owned(),
         },
         Err(error) if error.is("UnknownOperation") => "an older node, or AWS, cannot try logins".to_owned(),
         Err(error) => error.to_string(),

@@ -2,33 +2,40 @@
 
 use super::store::Store;
 use anyhow::Result;
-use serde::Deserialize;
-use serde_json::Value;
+use api::required;
+use proto::secret_versions::v1::{ListSecretLoginsRequest, SecretLogin};
 
 /// An entry of ListSecretLogins.
-#[derive(Deserialize)]
-#[serde(rename_all = "PascalCase")]
 pub(super) struct Login {
     pub version_id: String,
     pub validity: Validity,
     pub was_ended: bool,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "SCREAMING_SNAKE_CASE")]
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Validity {
     Works,
     Ended,
     NoRotator,
-    #[serde(other)]
     Unknown,
 }
 
 /// Calls ListSecretLogins. `None` from an older node, or from AWS.
-pub(super) async fn list(store: &Store, request: Value) -> Result<Option<Vec<Login>>> {
-    match store.call("ListSecretLogins", request).await {
-        Ok(mut response) => Ok(Some(serde_json::from_value(response["Logins"].take())?)),
+pub(super) async fn list(store: &Store, request: &ListSecretLoginsRequest) -> Result<Option<Vec<Login>>> {
+    match store.call(request.secret_id(), request).await {
+        Ok(response) => response.logins.into_iter().map(parse).collect::<Result<_>>().map(Some),
         Err(error) if error.is("UnknownOperation") => Ok(None),
         Err(error) => Err(error.into()),
     }
+}
+
+fn parse(login: SecretLogin) -> Result<Login> {
+    let validity = match login.validity() {
+        "WORKS" => Validity::Works,
+        "ENDED" => Validity::Ended,
+        "NO_ROTATOR" => Validity::NoRotator,
+        _ => Validity::Unknown,
+    };
+    let was_ended = required(login.was_ended, "WasEnded")?;
+    Ok(Login { version_id: required(login.version_id, "VersionId")?, validity, was_ended })
 }

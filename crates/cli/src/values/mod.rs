@@ -20,7 +20,7 @@ mod write;
 pub use deletion::{destroy_secret_version, restore_secret};
 pub use rotate::rotate_secret;
 pub use store::Kind;
-pub(crate) use store::{Store, VersionedValue, pages, with_remedy};
+pub(crate) use store::{Store, VersionedValue, with_remedy};
 
 use crate::args::{Caller, Folder, FolderEdit, FolderRollback, Get, PutParameter, StoreOptions, Values};
 use crate::output::{self, Output};

@@ -7,7 +7,8 @@ use super::write::{Expected, Settings};
 use crate::args::Rollback;
 use crate::output;
 use anyhow::{Result, ensure};
-use serde_json::json;
+use proto::secret_versions::v1::ListSecretLoginsRequest;
+use proto::secretsmanager::v1::UpdateSecretVersionStageRequest;
 
 pub(super) async fn run(store: &Store, Rollback { name, to, if_version, options }: &Rollback) -> Result<()> {
     let current = store.get(name, None).await?;
@@ -47,11 +48,13 @@ pub(super) async fn run(store: &Store, Rollback { name, to, if_version, options 
         Kind::Parameter => store.put(name, &target.value, &Settings::replacing(&current)).await?,
         Kind::Secret => {
             // `RemoveFromVersionId` is the condition: apply rejects the move if the label is elsewhere.
-            let request = json!({
-                "SecretId": name, "VersionStage": "AWSCURRENT",
-                "RemoveFromVersionId": current.version, "MoveToVersionId": target.version,
-            });
-            store.call("UpdateSecretVersionStage", request).await?;
+            let request = UpdateSecretVersionStageRequest {
+                secret_id: Some(name.clone()),
+                version_stage: Some("AWSCURRENT".to_owned()),
+                remove_from_version_id: Some(current.version),
+                move_to_version_id: Some(target.version.clone()),
+            };
+            store.call(name, &request).await?;
             target.version
         }
     };
@@ -61,20 +64,23 @@ pub(super) async fn run(store: &Store, Rollback { name, to, if_version, options 
 /// Why applications may fail to log in with `version`, which the user has named as `to`.
 async fn login_warning(store: &Store, name: &str, to: Option<&str>, version: &str) -> Option<String> {
     // Select the version as its read did, so that the same permission applies.
-    let selector = if to == Some(version) { "VersionId" } else { "VersionStage" };
-    let request = json!({"SecretId": name, selector: to.unwrap_or("AWSPREVIOUS")});
+    let request = ListSecretLoginsRequest::default().with_secret_id(name);
+    let request = match to == Some(version) {
+        true => request.with_version_id(version),
+        false => request.with_version_stage(to.unwrap_or("AWSPREVIOUS")),
+    };
     let unknown = format!("cannot know whether a rotation has ended the password of version {version}");
 
-    match logins::list(store, request).await {
+    match logins::list(store, &request).await {
         Ok(Some(logins)) => match logins.iter().find(|login| login.version_id == version) {
             Some(login) if login.was_ended => Some(format!("a rotation has ended the password of version {version}")),
             Some(login) if matches!(login.validity, Validity::Works | Validity::NoRotator) => None,
             _ => Some(unknown),
         },
         Ok(None) => {
-            let described = store.call("DescribeSecret", json!({"SecretId": name})).await;
+            let described = store.describe_secret(name).await;
             let never_rotated = described
-                .is_ok_and(|secret| secret["RotationLambdaARN"].is_null() && secret["LastRotatedDate"].is_null());
+                .is_ok_and(|secret| secret.rotation_lambda_arn.is_none() && secret.last_rotated_date.is_none());
             (!never_rotated).then_some(unknown)
         }
         Err(cause) => Some(format!("{unknown} ({cause})")),

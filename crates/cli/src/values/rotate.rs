@@ -2,12 +2,12 @@
 
 use super::invalidate;
 use super::outcome::Outcome;
-use super::store::{Kind, Store, text};
+use super::store::{Kind, Store};
 use crate::args::RotateSecret;
 use crate::output;
 use anyhow::{Context as _, Result, bail, ensure};
 use client::CallError;
-use serde_json::{Value, json};
+use proto::secretsmanager::v1::{DescribeSecretResponse, RotateSecretRequest};
 use std::process::ExitCode;
 use std::time::Duration;
 
@@ -27,16 +27,16 @@ pub async fn rotate_secret(arguments: &RotateSecret) -> Result<ExitCode> {
 async fn run(arguments: &RotateSecret) -> Result<ExitCode> {
     let RotateSecret { name, options, .. } = arguments;
     let store = Store { kind: Kind::Secret, client: options.shown.caller.client()? };
-    let secret = store.call("DescribeSecret", json!({"SecretId": name})).await?;
+    let secret = store.describe_secret(name).await?;
     ensure!(
-        arguments.function.is_some() || secret["RotationLambdaARN"].is_string(),
+        arguments.function.is_some() || secret.rotation_lambda_arn.is_some(),
         "it has no rotation function. Name one with --function, or change the password where it is accepted and use `put`"
     );
-    if secret["RotationEnabled"] == false && secret["RotationRules"].is_object() {
+    if secret.rotation_enabled == Some(false) && secret.rotation_rules.is_some() {
         output::complain("warning: a rotation turns the secret's cancelled schedule on again");
     }
 
-    let rotator = Rotator { store, arn: text(&secret["ARN"]), arguments };
+    let rotator = Rotator { store, arn: api::required(secret.arn, "ARN")?, arguments };
     if arguments.invalidate {
         return invalidate::run(&rotator).await;
     }
@@ -61,9 +61,13 @@ impl Rotator<'_> {
     pub(super) async fn rotate(&self) -> Result<String> {
         let before = self.describe().await?;
         let version = uuid::Uuid::new_v4().to_string();
-        let request =
-            json!({"SecretId": self.arn, "ClientRequestToken": version, "RotationLambdaARN": self.arguments.function});
-        if let Err(error) = self.store.call("RotateSecret", request).await {
+        let request = RotateSecretRequest {
+            secret_id: Some(self.arn.clone()),
+            client_request_token: Some(version.clone()),
+            rotation_lambda_arn: self.arguments.function.clone(),
+            ..Default::default()
+        };
+        if let Err(error) = self.store.call(&self.arn, &request).await {
             if let Some(pending) = holder(&before, "AWSPENDING").filter(|_| error.is("InvalidRequest")) {
                 bail!(
                     "{error}\nVersion {pending} has AWSPENDING, and its password may work. Wait for that rotation, or \
@@ -81,14 +85,14 @@ impl Rotator<'_> {
         Ok(version)
     }
 
-    pub(super) async fn describe(&self) -> Result<Value, CallError> {
-        self.store.call("DescribeSecret", json!({"SecretId": self.arn})).await
+    pub(super) async fn describe(&self) -> Result<DescribeSecretResponse, CallError> {
+        self.store.describe_secret(&self.arn).await
     }
 
     /// `before` describes the secret before the rotation to `version`.
-    async fn wait(&self, before: &Value, version: &str) -> Result<()> {
+    async fn wait(&self, before: &DescribeSecretResponse, version: &str) -> Result<()> {
         // A cancelled rotation hides its error, which then shows again.
-        let may_have_error = failure(before).is_some() || before["RotationEnabled"] == false;
+        let may_have_error = failure(before).is_some() || before.rotation_enabled == Some(false);
         let mut patience = if may_have_error { EARLIER_ERROR_POLLS } else { 0 };
         let mut had_label = false;
 
@@ -100,14 +104,13 @@ impl Rotator<'_> {
                 response => response?,
             };
             // AWSCURRENT moves during the last step, and the date after it.
-            if holder(&secret, "AWSCURRENT") == Some(version) && secret["LastRotatedDate"] != before["LastRotatedDate"]
-            {
+            if holder(&secret, "AWSCURRENT") == Some(version) && secret.last_rotated_date != before.last_rotated_date {
                 return Ok(());
             }
 
             // AWS can show the new version late.
             let has_label = ["AWSPENDING", "AWSCURRENT"].iter().any(|stage| holder(&secret, stage) == Some(version));
-            let is_running = has_label && secret["RotationEnabled"] == true;
+            let is_running = has_label && secret.rotation_enabled();
             had_label |= has_label;
             ensure!(is_running || !had_label, "the rotation was cancelled, or somebody has changed the secret");
 
@@ -120,14 +123,13 @@ impl Rotator<'_> {
     }
 }
 
-/// The version with a label, in a response of DescribeSecret.
-pub(super) fn holder<'a>(secret: &'a Value, stage: &str) -> Option<&'a str> {
-    let has_stage = |stages: &Value| stages.as_array().is_some_and(|stages| stages.iter().any(|held| held == stage));
-    let (version, _) = secret["VersionIdsToStages"].as_object()?.iter().find(|(_, stages)| has_stage(stages))?;
+/// The version with a label.
+pub(super) fn holder<'a>(secret: &'a DescribeSecretResponse, stage: &str) -> Option<&'a str> {
+    let (version, _) =
+        secret.version_ids_to_stages.iter().find(|(_, stages)| stages.items.iter().any(|held| held == stage))?;
     Some(version)
 }
 
-fn failure(secret: &Value) -> Option<&str> {
-    let tag = secret["Tags"].as_array()?.iter().find(|tag| tag["Key"] == "aws:secretsmanager:rotationError")?;
-    tag["Value"].as_str()
+fn failure(secret: &DescribeSecretResponse) -> Option<&str> {
+    secret.tags.iter().find(|tag| tag.key() == "aws:secretsmanager:rotationError")?.value.as_deref()
 }

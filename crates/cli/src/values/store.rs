@@ -2,10 +2,12 @@
 
 use crate::output;
 use anyhow::{Context as _, Result};
-use base64::prelude::{BASE64_STANDARD, Engine as _};
 use client::{CallError, Client};
 use proto::secret_versions::v1::ListSecretVersionAuthorsRequest;
-use serde_json::{Value, json};
+use proto::secretsmanager::v1::{self as secrets, FilterNameStringType, GetSecretValueRequest, GetSecretValueResponse};
+use proto::ssm::v1::{self as ssm, ParameterType};
+use proto::{Operation, Timestamp};
+use serde_json::Value;
 use std::collections::HashMap;
 
 /// The service that holds a value.
@@ -37,41 +39,15 @@ pub struct VersionedValue {
 
 impl VersionedValue {
     /// The version in a response of GetSecretValue.
-    ///
-    /// # Errors
-    /// If a binary value is not base64.
-    pub fn of_secret(response: &Value) -> Result<Self> {
-        let value = match response["SecretString"].as_str() {
-            Some(text) => text.as_bytes().to_vec(),
-            None => BASE64_STANDARD.decode(response["SecretBinary"].as_str().unwrap_or_default())?,
-        };
-        Ok(Self {
-            name: text(&response["Name"]),
-            version: text(&response["VersionId"]),
-            value,
-            is_binary: response["SecretString"].is_null(),
+    pub fn of_secret(response: GetSecretValueResponse) -> Self {
+        Self {
+            name: response.name().to_owned(),
+            version: response.version_id().to_owned(),
+            is_binary: response.secret_string.is_none(),
+            value: response
+                .secret_string
+                .map_or_else(|| response.secret_binary.unwrap_or_default().into(), String::into_bytes),
             is_encrypted: true,
-        })
-    }
-}
-
-/// The entries in `member` of all pages of a list.
-///
-/// # Errors
-/// If a call fails.
-pub async fn pages(
-    client: &Client,
-    [service, operation, member]: [&str; 3],
-    mut request: Value,
-) -> Result<Vec<Value>, CallError> {
-    let (next, from) = if service == "kms" { ("NextMarker", "Marker") } else { ("NextToken", "NextToken") };
-    let mut all = Vec::new();
-    loop {
-        let mut page = client.call(service, operation, &request).await?;
-        all.extend(page[member].as_array_mut().map(std::mem::take).unwrap_or_default());
-        match page[next].take() {
-            Value::Null => return Ok(all),
-            token => request[from] = token,
         }
     }
 }
@@ -81,27 +57,15 @@ pub(super) fn has_code(error: &anyhow::Error, code: &str) -> bool {
     error.downcast_ref::<CallError>().is_some_and(|error| error.is(code))
 }
 
-pub(super) fn text(value: &Value) -> String {
-    value.as_str().map_or_else(|| value.to_string(), str::to_owned)
-}
-
-pub(super) fn time(seconds: &Value) -> Value {
-    seconds
-        .as_f64()
-        .and_then(|seconds| jiff::Timestamp::from_second(seconds as i64).ok())
-        .map(|time| time.to_string())
-        .into()
-}
-
-fn list(value: &Value) -> Value {
-    if value.is_null() { json!([]) } else { value.clone() }
+/// To the second, in ISO 8601.
+pub(super) fn time(date: Option<Timestamp>) -> Option<String> {
+    Some(jiff::Timestamp::from_second(date?.seconds).ok()?.to_string())
 }
 
 /// Adds the command that helps. AWS's codes are too general to tell these errors from others, so the message decides.
-pub fn with_remedy(mut error: CallError, request: &Value) -> CallError {
+pub fn with_remedy(mut error: CallError, name: &str) -> CallError {
     if let CallError::Refused { message, .. } = &mut error {
         if message.contains("marked for deletion") {
-            let name = text(&request["SecretId"]);
             *message = format!("{message}\n`lockstep secret restore {name}` cancels the deletion.");
         } else if message.starts_with("Standard tier parameters support a maximum") {
             message.push_str("\n`lockstep parameter put --tier Advanced` stores up to 8,192 characters.");
@@ -111,16 +75,21 @@ pub fn with_remedy(mut error: CallError, request: &Value) -> CallError {
 }
 
 impl Store {
-    pub(super) fn service(&self) -> &'static str {
-        match self.kind {
-            Kind::Secret => "secretsmanager",
-            Kind::Parameter => "ssm",
-        }
+    /// Calls an operation on the value `name`.
+    pub(super) async fn call<R: Operation>(&self, name: &str, request: &R) -> Result<R::Output, CallError> {
+        api::call(&self.client, request).await.map_err(|error| with_remedy(error, name))
     }
 
-    /// Members that are `null` count as absent.
-    pub(super) async fn call(&self, operation: &str, request: Value) -> Result<Value, CallError> {
-        self.client.call(self.service(), operation, &request).await.map_err(|error| with_remedy(error, &request))
+    pub(super) async fn describe_secret(&self, name: &str) -> Result<secrets::DescribeSecretResponse, CallError> {
+        self.call(name, &secrets::DescribeSecretRequest { secret_id: Some(name.to_owned()) }).await
+    }
+
+    /// Also those without a label.
+    pub(super) async fn secret_versions(&self, name: &str) -> Result<Vec<secrets::SecretVersionsListEntry>, CallError> {
+        let secret_id = Some(name.to_owned());
+        let request =
+            secrets::ListSecretVersionIdsRequest { secret_id, include_deprecated: Some(true), ..Default::default() };
+        api::pages(&self.client, request).all(|page| page.versions).await
     }
 
     /// The version with this id or label, or the current one.
@@ -129,19 +98,19 @@ impl Store {
     /// If the call fails.
     pub async fn get(&self, name: &str, at: Option<&str>) -> Result<VersionedValue> {
         if self.kind == Kind::Parameter {
-            let name = at.map_or_else(|| name.to_owned(), |at| format!("{name}:{at}"));
-            let response =
-                &self.call("GetParameter", json!({"Name": name, "WithDecryption": true})).await?["Parameter"];
+            let selector = at.map_or_else(|| name.to_owned(), |at| format!("{name}:{at}"));
+            let request = ssm::GetParameterRequest { name: Some(selector), with_decryption: Some(true) };
+            let parameter = api::required(self.call(name, &request).await?.parameter, "Parameter")?;
             return Ok(VersionedValue {
-                name: text(&response["Name"]),
-                version: text(&response["Version"]),
-                value: text(&response["Value"]).into_bytes(),
+                name: parameter.name().to_owned(),
+                version: parameter.version().to_string(),
                 is_binary: false,
-                is_encrypted: response["Type"] == "SecureString",
+                is_encrypted: parameter.r#type() == ParameterType::SecureString,
+                value: api::required(parameter.value, "Value")?.into_bytes(),
             });
         }
 
-        VersionedValue::of_secret(&self.get_secret_value(name, at).await?)
+        Ok(VersionedValue::of_secret(self.get_secret_value(name, at).await?))
     }
 
     /// The current version, if there is one.
@@ -168,69 +137,79 @@ impl Store {
     }
 
     /// Version ids have 32 to 64 characters, and so can labels. Such a string is tried as an id first, then as a label.
-    async fn get_secret_value(&self, name: &str, at: Option<&str>) -> Result<Value, CallError> {
-        if let Some(id) = at
-            && (32..=64).contains(&id.len())
-        {
-            match self.call("GetSecretValue", json!({"SecretId": name, "VersionId": id})).await {
+    async fn get_secret_value(&self, name: &str, at: Option<&str>) -> Result<GetSecretValueResponse, CallError> {
+        let request = GetSecretValueRequest { secret_id: Some(name.to_owned()), ..Default::default() };
+        let at = at.map(str::to_owned);
+        if at.as_ref().is_some_and(|id| (32..=64).contains(&id.len())) {
+            match self.call(name, &GetSecretValueRequest { version_id: at.clone(), ..request.clone() }).await {
                 Err(error) if error.is("ResourceNotFound") => {}
                 result => return result,
             }
         }
-        self.call("GetSecretValue", json!({"SecretId": name, "VersionStage": at})).await
+        self.call(name, &GetSecretValueRequest { version_stage: at, ..request }).await
     }
 
     /// Name, time of the last change, and description.
     pub(super) async fn list(&self, prefix: &str) -> Result<Vec<[Value; 3]>> {
-        let (operation, member, changed, request) = match self.kind {
-            Kind::Secret => {
-                let filters = (!prefix.is_empty()).then(|| json!([{"Key": "name", "Values": [prefix]}]));
-                ("ListSecrets", "SecretList", "LastChangedDate", json!({"MaxResults": 100, "Filters": filters}))
-            }
-            Kind::Parameter => {
-                let filters =
-                    (!prefix.is_empty()).then(|| json!([{"Key": "Name", "Option": "BeginsWith", "Values": [prefix]}]));
-                (
-                    "DescribeParameters",
-                    "Parameters",
-                    "LastModifiedDate",
-                    json!({"MaxResults": 50, "ParameterFilters": filters}),
-                )
-            }
+        let values = (!prefix.is_empty()).then(|| vec![prefix.to_owned()]);
+        let row = |name: Option<String>, changed, description: Option<String>| -> [Value; 3] {
+            [name.into(), time(changed).into(), description.into()]
         };
 
-        let mut all = pages(&self.client, [self.service(), operation, member], request).await?;
-        all.sort_by(|one, other| one["Name"].as_str().cmp(&other["Name"].as_str()));
-        Ok(all
-            .iter()
-            .map(|entry| [entry["Name"].clone(), time(&entry[changed]), entry["Description"].clone()])
-            .collect())
+        let mut rows: Vec<_> = if self.kind == Kind::Secret {
+            let key = Some(FilterNameStringType::Name.into());
+            let filters = Vec::from_iter(values.map(|values| secrets::Filter { key, values }));
+            let request = secrets::ListSecretsRequest { max_results: Some(100), filters, ..Default::default() };
+            let listed = api::pages(&self.client, request).all(|page| page.secret_list).await?;
+            listed.into_iter().map(|entry| row(entry.name, entry.last_changed_date, entry.description)).collect()
+        } else {
+            let filter = |values| ssm::ParameterStringFilter {
+                key: Some("Name".to_owned()),
+                option: Some("BeginsWith".to_owned()),
+                values,
+            };
+            let parameter_filters = Vec::from_iter(values.map(filter));
+            let request =
+                ssm::DescribeParametersRequest { max_results: Some(50), parameter_filters, ..Default::default() };
+            let listed = api::pages(&self.client, request).all(|page| page.parameters).await?;
+            listed.into_iter().map(|entry| row(entry.name, entry.last_modified_date, entry.description)).collect()
+        };
+        rows.sort_by(|[one, ..], [other, ..]| one.as_str().cmp(&other.as_str()));
+        Ok(rows)
     }
 
     /// Version, time, labels and author, the newest last.
     pub(super) async fn history(&self, name: &str) -> Result<Vec<[Value; 4]>> {
-        let ([operation, member, version, created, labels], request) = match self.kind {
-            Kind::Secret => (
-                ["ListSecretVersionIds", "Versions", "VersionId", "CreatedDate", "VersionStages"],
-                json!({"SecretId": name, "IncludeDeprecated": true}),
-            ),
-            Kind::Parameter => {
-                (["GetParameterHistory", "Parameters", "Version", "LastModifiedDate", "Labels"], json!({"Name": name}))
-            }
-        };
+        let order = |date: Option<Timestamp>| date.map(|date| (date.seconds, date.nanos));
+        if self.kind == Kind::Secret {
+            let mut versions = self.secret_versions(name).await?;
+            versions.sort_by_key(|version| order(version.created_date));
+            let mut authors = self.secret_authors(name).await;
+            let row = |version: secrets::SecretVersionsListEntry| {
+                let author = authors.remove(version.version_id());
+                [
+                    version.version_id.into(),
+                    time(version.created_date).into(),
+                    version.version_stages.into(),
+                    author.into(),
+                ]
+            };
+            return Ok(versions.into_iter().map(row).collect());
+        }
 
-        let mut all = pages(&self.client, [self.service(), operation, member], request).await?;
-        all.sort_by(|one, other| {
-            one[created].as_f64().unwrap_or_default().total_cmp(&other[created].as_f64().unwrap_or_default())
-        });
-
-        let authors = if self.kind == Kind::Secret { self.secret_authors(name).await } else { HashMap::new() };
-        let row = |entry: &Value| {
-            let id = text(&entry[version]);
-            let author = authors.get(&id).map(String::as_str).or(entry["LastModifiedUser"].as_str());
-            [Value::from(id), time(&entry[created]), list(&entry[labels]), Value::from(author)]
+        let request = ssm::GetParameterHistoryRequest { name: Some(name.to_owned()), ..Default::default() };
+        let mut versions = api::pages(&self.client, request).all(|page| page.parameters).await?;
+        versions.sort_by_key(|version| order(version.last_modified_date));
+        let row = |version: ssm::ParameterHistory| {
+            let number = version.version().to_string();
+            [
+                number.into(),
+                time(version.last_modified_date).into(),
+                version.labels.into(),
+                version.last_modified_user.into(),
+            ]
         };
-        Ok(all.iter().map(row).collect())
+        Ok(versions.into_iter().map(row).collect())
     }
 
     /// The authors by version id. The history is useful without them, so a failure is only a warning.

@@ -1,11 +1,12 @@
 //! Writes a new version to either store, optionally on the condition that the current version is a known one.
 
-use super::store::{Kind, Store, VersionedValue, text, with_remedy};
+use super::store::{Kind, Store, VersionedValue, with_remedy};
 use crate::args::PutParameter;
 use anyhow::{Context as _, Result, ensure};
-use base64::prelude::{BASE64_STANDARD, Engine as _};
-use client::{CallError, Condition};
-use serde_json::{Value, json};
+use api::{CallError, Condition, required};
+use proto::secretsmanager::v1::{CreateSecretRequest, PutSecretValueRequest, UpdateSecretRequest};
+use proto::ssm::v1::{ParameterTier, ParameterType, PutParameterRequest};
+use proto::{Enumeration as _, Operation};
 
 /// The longest value of a parameter in the standard tier.
 const STANDARD_BYTES_MAX: usize = 4_096;
@@ -81,32 +82,51 @@ impl Store {
 
     async fn put_secret(&self, name: &str, value: &[u8], settings: &Settings) -> Result<String> {
         let Settings { description, key, expected, .. } = settings;
-        let request = |name_field: &str| {
-            let mut request = json!({name_field: name, "ClientRequestToken": uuid::Uuid::new_v4().to_string()});
-            match std::str::from_utf8(value) {
-                Ok(text) if !settings.is_binary => request["SecretString"] = text.into(),
-                _ => request["SecretBinary"] = BASE64_STANDARD.encode(value).into(),
-            }
-            for (member, value) in [("Description", description), ("KmsKeyId", key)] {
-                value.iter().for_each(|value| request[member] = value.as_str().into());
-            }
-            request
+        let text = std::str::from_utf8(value).ok().filter(|_| !settings.is_binary);
+        let request = || UpdateSecretRequest {
+            secret_id: Some(name.to_owned()),
+            client_request_token: Some(uuid::Uuid::new_v4().to_string()),
+            secret_string: text.map(str::to_owned),
+            secret_binary: text.is_none().then(|| value.to_vec().into()),
+            description: description.clone(),
+            kms_key_id: key.clone(),
+            ..Default::default()
         };
 
-        let update = if description.is_some() || key.is_some() { "UpdateSecret" } else { "PutSecretValue" };
         let may_create = expected.allows_creation() && !name.starts_with("arn:");
-        let mut response = self.call_if(update, request("SecretId"), expected).await;
+        let mut version = self.update_secret(name, request(), expected).await;
         // A writer may choose the key of a new secret, though not change that of an existing one.
         let may_be_missing =
             |error: &CallError| error.is("ResourceNotFound") || (key.is_some() && error.is("AccessDenied"));
-        if may_create && response.as_ref().is_err_and(may_be_missing) {
-            response = self.call("CreateSecret", request("Name")).await;
+        if may_create && version.as_ref().is_err_and(may_be_missing) {
+            version = self.call(name, &creation_of(request())).await.map(|response| response.version_id);
         }
         // Another caller may have created the secret between the two calls.
-        if response.as_ref().is_err_and(|error| error.is("ResourceExists")) {
-            response = self.call_if(update, request("SecretId"), expected).await;
+        if version.as_ref().is_err_and(|error| error.is("ResourceExists")) {
+            version = self.update_secret(name, request(), expected).await;
         }
-        Ok(text(&response?["VersionId"]))
+        Ok(required(version?, "VersionId")?)
+    }
+
+    /// Returns the id of the new version. A change of the value alone needs only the permission for PutSecretValue.
+    async fn update_secret(
+        &self,
+        name: &str,
+        request: UpdateSecretRequest,
+        expected: &Expected,
+    ) -> Result<Option<String>, CallError> {
+        if request.description.is_some() || request.kms_key_id.is_some() {
+            return Ok(self.call_if(name, &request, expected).await?.version_id);
+        }
+        let UpdateSecretRequest { secret_id, client_request_token, secret_string, secret_binary, .. } = request;
+        let request = PutSecretValueRequest {
+            secret_id,
+            client_request_token,
+            secret_string,
+            secret_binary,
+            ..Default::default()
+        };
+        Ok(self.call_if(name, &request, expected).await?.version_id)
     }
 
     async fn put_parameter(&self, name: &str, value: &[u8], settings: &Settings) -> Result<String> {
@@ -117,34 +137,56 @@ impl Store {
         // Intelligent-Tiering leaves an existing parameter in its tier if the value fits into both.
         let keeps_tier = !expected.allows_creation() && value.len() <= STANDARD_BYTES_MAX;
         let tier = parameter.tier.as_deref().or(keeps_tier.then_some("Intelligent-Tiering"));
-        let request = |kind: Option<&str>, overwrite: bool| {
-            json!({
-                "Name": name, "Value": value, "Type": kind, "Overwrite": overwrite,
-                "Tier": tier, "Description": description, "KeyId": key,
-            })
+        let tier = tier.map(|tier| ParameterTier::from_aws_name(tier).expect("--tier accepts only tiers"));
+        let request = |kind: Option<ParameterType>, overwrite: bool| PutParameterRequest {
+            name: Some(name.to_owned()),
+            value: Some(value.to_owned()),
+            r#type: kind.map(i32::from),
+            overwrite: Some(overwrite),
+            tier: tier.map(i32::from),
+            description: description.clone(),
+            key_id: key.clone(),
+            ..Default::default()
         };
 
         // Without a given type, a new parameter is a SecureString and an existing one keeps its type. So try to create
         // it first, and overwrite it without a type if it exists.
         let kind = parameter.kind.as_deref();
+        let kind = kind.map(|kind| ParameterType::from_aws_name(kind).expect("--type accepts only types"));
         if kind.is_none() && expected.allows_creation() {
-            match self.call("PutParameter", request(Some("SecureString"), false)).await {
+            match self.call(name, &request(Some(ParameterType::SecureString), false)).await {
                 Err(error) if error.is("ParameterAlreadyExists") => {}
-                response => return Ok(text(&response?["Version"])),
+                response => return Ok(required(response?.version, "Version")?.to_string()),
             }
         }
-        let response = self.call_if("PutParameter", request(kind, true), expected).await?;
-        Ok(text(&response["Version"]))
+        let response = self.call_if(name, &request(kind, true), expected).await?;
+        Ok(required(response.version, "Version")?.to_string())
     }
 
-    async fn call_if(&self, operation: &str, request: Value, expected: &Expected) -> Result<Value, CallError> {
+    async fn call_if<R: Operation>(
+        &self,
+        name: &str,
+        request: &R,
+        expected: &Expected,
+    ) -> Result<R::Output, CallError> {
         let condition = match expected {
-            Expected::Any | Expected::Present => return self.call(operation, request).await,
-            Expected::Absent => Condition::absent(),
-            Expected::Version(version) => Condition::version(version),
+            Expected::Any | Expected::Present => None,
+            Expected::Absent => Some(Condition::Absent),
+            Expected::Version(version) => Some(Condition::Version(version.clone())),
         };
-        let response = self.client.call_if(self.service(), operation, &request, &condition).await;
-        response.map_err(|error| with_remedy(error, &request))
+        api::call_if(&self.client, request, condition.as_ref()).await.map_err(|error| with_remedy(error, name))
+    }
+}
+
+fn creation_of(update: UpdateSecretRequest) -> CreateSecretRequest {
+    CreateSecretRequest {
+        name: update.secret_id,
+        client_request_token: update.client_request_token,
+        secret_string: update.secret_string,
+        secret_binary: update.secret_binary,
+        description: update.description,
+        kms_key_id: update.kms_key_id,
+        ..Default::default()
     }
 }
 
