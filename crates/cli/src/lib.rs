@@ -2,7 +2,7 @@
 //!
 //! The crate `lockstep` parses the command line and calls them. This crate depends on no server crate, so it builds without RocksDB.
 
-pub mod access;
+mod access;
 pub mod apply;
 pub mod args;
 pub mod bench;
@@ -10,24 +10,25 @@ pub mod bulk;
 mod caller;
 pub mod certificate;
 pub mod check;
+pub mod commands;
 pub mod copy;
 mod denial;
 pub mod exec;
 pub mod files;
 mod follow;
 pub mod hardening;
-pub mod key;
+mod key;
 pub mod kubernetes_kms;
 mod loader_variables;
 mod one_view;
 pub mod other_regions;
 pub mod output;
 pub mod progress;
-pub mod render;
+mod render;
 mod sandbox;
 mod server;
-pub mod sign_in;
+mod sign_in;
 mod signals;
 pub mod token;
-pub mod values;
+mod values;
 mod watchdog;

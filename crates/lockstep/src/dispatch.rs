@@ -6,8 +6,7 @@ use crate::{audit, dev, events, explain, operator, server, status, zone};
 use anyhow::Context as _;
 use clap::FromArgMatches as _;
 use clap::error::ErrorKind;
-use cli::values::{self, Kind};
-use cli::{apply, certificate, copy, exec, hardening, key, kubernetes_kms, output, render, sign_in, token};
+use cli::{apply, certificate, commands, copy, exec, hardening, kubernetes_kms, output, token};
 use client::ConfigError;
 use std::process::ExitCode;
 
@@ -57,14 +56,12 @@ pub fn main(commit: Option<&'static str>) -> ExitCode {
     }
 
     let outcome = match cli.command {
-        Command::Secret(SecretCommand::Values(command)) => {
-            run(values::run(Kind::Secret, command, |_| args::PutParameter::default()))
-        }
-        Command::Secret(SecretCommand::Restore { name, options }) => run(values::restore_secret(&name, &options)),
-        Command::Secret(SecretCommand::Destroy(arguments)) => run(values::destroy_secret_version(&arguments)),
-        Command::Secret(SecretCommand::Rotate(arguments)) => run_with_code(values::rotate_secret(&arguments)),
-        Command::Parameter(command) => run(values::run(Kind::Parameter, command, std::convert::identity)),
-        Command::Key(command) => run(key::run(command)),
+        Command::Secret(SecretCommand::Values(command)) => run(commands::secret(command)),
+        Command::Secret(SecretCommand::Restore { name, options }) => run(commands::restore_secret(&name, &options)),
+        Command::Secret(SecretCommand::Destroy(arguments)) => run(commands::destroy_secret_version(&arguments)),
+        Command::Secret(SecretCommand::Rotate(arguments)) => run_with_code(commands::rotate_secret(&arguments)),
+        Command::Parameter(command) => run(commands::parameter(command)),
+        Command::Key(command) => run(commands::key(command)),
         #[cfg(feature = "server")]
         Command::Dev(arguments) => dev::run(arguments),
         #[cfg(feature = "server")]
@@ -74,20 +71,20 @@ pub fn main(commit: Option<&'static str>) -> ExitCode {
         #[cfg(feature = "server")]
         Command::Status(arguments) => status::run(&arguments),
         Command::Apply(arguments) => apply::run(arguments),
-        Command::Render(arguments) => run(render::run(&arguments)),
+        Command::Render(arguments) => run(commands::render(&arguments)),
         Command::Exec(arguments) => exec::run(&arguments),
         Command::Certificate(Certificate::Follow(arguments)) => certificate::follow(&arguments),
         Command::Import(arguments) => copy::import(&arguments),
         Command::Mirror(arguments) => copy::mirror(&arguments),
         Command::KubernetesKms(arguments) => kubernetes_kms::run(&arguments),
         Command::VaultToken(arguments) => token::vault(&arguments),
-        Command::Login(arguments) => run(sign_in::login(arguments)),
-        Command::Logout(arguments) => run(sign_in::logout(&arguments.name())),
-        Command::Whoami(arguments) => run(sign_in::whoami(arguments)),
-        Command::Credentials(arguments) => run(sign_in::credentials(&arguments.name())),
-        Command::Sso(arguments) => run_with_code(sign_in::sso(arguments)),
-        Command::Sessions(arguments) => run_with_code(sign_in::sessions(arguments)),
-        Command::Access(command) => run_with_code(cli::access::run(*command)),
+        Command::Login(arguments) => run(commands::login(arguments)),
+        Command::Logout(arguments) => run(commands::logout(&arguments.name())),
+        Command::Whoami(arguments) => run(commands::whoami(arguments)),
+        Command::Credentials(arguments) => run(commands::credentials(&arguments.name())),
+        Command::Sso(arguments) => run_with_code(commands::sso(arguments)),
+        Command::Sessions(arguments) => run_with_code(commands::sessions(arguments)),
+        Command::Access(command) => run_with_code(commands::access(*command)),
         Command::Token(arguments) => token::bearer(&arguments),
         Command::Check(arguments) => cli::check::run(&arguments),
         Command::Bench(arguments) => cli::bench::run(&arguments),

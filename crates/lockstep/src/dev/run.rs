@@ -15,7 +15,7 @@ use super::{command, event_webhooks, limits, listeners, missing_rights, ports, r
 use crate::args::Dev;
 use crate::status::ask_all;
 use anyhow::{Context as _, Result, bail};
-use cli::apply::{self, StackFile};
+use cli::apply::StackFile;
 use cli::output::{complain, say};
 use rustix::process::{Resource, Rlimit, Signal, getrlimit, setrlimit};
 use std::collections::BTreeSet;
@@ -127,7 +127,7 @@ async fn serve(
             RegionStarter::new(directory.data.clone(), layout.clone(), controller.clone()).follow_zones().await;
         }
         if let Some(file) = seed {
-            apply::seed(file, endpoint, &layout.region, &layout.account)
+            cli::commands::seed(file, endpoint, &layout.region, &layout.account)
                 .await
                 .context("failed to apply the seed template")?;
         }
