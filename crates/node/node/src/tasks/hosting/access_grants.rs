@@ -3,7 +3,7 @@
 //! They have no permission of their own. A job reads and changes only by calls that the node makes as the caller.
 
 use super::caller_api::{CallerApi, OuterOperation};
-use super::stack_runtime::LateGateway;
+use super::runtime::{Runtime, on_thread};
 use crate::base::limits::{ACCESS_JOB_THREADS_MAX, ACCESS_JOB_TIME_MAX, OFFBOARD_SEARCH_TIME_MAX};
 use access_grants::{
     Access, Account, AttachedGrant, Finding, Grant, GrantPlan, Grantee, Offboarding, Permission, Reader, Recognized,
@@ -15,12 +15,10 @@ use proto::access_review::v1::{
     self, GrantAccessRequest, GrantAccessResponse, ListAccessGrantsRequest, ListAccessGrantsResponse,
     OffboardPersonRequest, OffboardPersonResponse, RevokeAccessRequest, RevokeAccessResponse,
 };
-use state_machine::{AccountId, Clock, Unavailable};
+use state_machine::{AccountId, Unavailable};
 use std::collections::BTreeSet;
-use std::sync::{Arc, Weak};
+use std::sync::Arc;
 use std::time::Duration;
-use tokio::runtime::Handle;
-use tokio::time::Instant;
 use transfer::CallError;
 
 /// Bearer tokens cannot call these operations, so none has to be checked for these services.
@@ -28,15 +26,14 @@ const CALLED_SERVICES: &[&str] = &["cloudtrail", "iam", "kms", "lockstep", "sts"
 
 /// The jobs of one Region.
 struct AccessJobs {
-    gateway: LateGateway,
-    clock: Arc<dyn Clock>,
+    runtime: Arc<dyn Runtime>,
     /// An account runs one job at a time, so that it cannot take all threads.
     threads: Pool<AccountId>,
 }
 
 /// The operations for the gateway.
-pub(super) fn handlers(gateway: LateGateway, clock: Arc<dyn Clock>) -> Handlers {
-    let jobs = Arc::new(AccessJobs { gateway, clock, threads: Pool::one_each(ACCESS_JOB_THREADS_MAX) });
+pub(super) fn handlers(runtime: Arc<dyn Runtime>) -> Handlers {
+    let jobs = Arc::new(AccessJobs { runtime, threads: Pool::one_each(ACCESS_JOB_THREADS_MAX) });
     operation::handlers(jobs, |list| {
         list.add::<GrantAccessRequest, _, _, _>(grant_access);
         list.add::<ListAccessGrantsRequest, _, _, _>(list_access_grants);
@@ -48,9 +45,9 @@ pub(super) fn handlers(gateway: LateGateway, clock: Arc<dyn Clock>) -> Handlers 
 impl AccessJobs {
     /// An API that starts no call after `time` from now.
     fn api(&self, call: &Call, operation: &'static str, time: Duration) -> Result<Arc<CallerApi>, Fault> {
-        let gateway = self.gateway.get().and_then(Weak::upgrade).ok_or(Unavailable::NoLeader)?;
+        let deadline = self.runtime.elapsed() + time;
         let operation = OuterOperation { name: operation, services: CALLED_SERVICES };
-        Ok(Arc::new(CallerApi::new(gateway, self.clock.clone(), call.clone(), operation, Instant::now() + time)))
+        Ok(Arc::new(CallerApi::new(self.runtime.clone(), call.clone(), operation, deadline)?))
     }
 
     /// Runs a job on its own thread. So it is not cut short between two changes if the caller leaves.
@@ -61,11 +58,9 @@ impl AccessJobs {
         job: impl AsyncFnOnce(Account) -> anyhow::Result<T> + Send + 'static,
     ) -> Result<T, Fault> {
         let thread = self.threads.acquire(call.caller.account.clone()).await;
-        let running = tokio::task::spawn_blocking(move || {
-            let _thread = thread;
-            let runtime = Handle::current();
-            let account = runtime.block_on(Account::of(api.clone()));
-            account.and_then(|account| runtime.block_on(job(account))).map_err(|error| fault(&api, &error))
+        let running = on_thread(&*self.runtime, thread, async move || {
+            let outcome = async { job(Account::of(api.clone()).await?).await };
+            outcome.await.map_err(|error| fault(&api, &error))
         });
         // The process's hook has logged a panic.
         running.await.map_err(|_| Unavailable::Poison)?

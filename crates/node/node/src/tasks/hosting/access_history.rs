@@ -3,14 +3,12 @@
 //! The node keeps no search. Its state is in the page token, so any node continues it.
 
 use super::access_review::{Reviewed, in_turn};
+use super::runtime::LOG_TARGET;
 use crate::base::limits::{HISTORY_BATCH_RECORDS, HISTORY_PAGE_RECORDS_MAX, HISTORY_PAGE_TIME, HISTORY_PAGE_VALUES};
-use access::Rates;
 use access_history::{AGE_SECONDS_MAX, Activity, History, Record, Search, Source, Stored, Term, ValueKind};
 use audit_trail::{Hole, Place, Prefilter, Query, describe_deletion};
-use cloudtrail::Trails as _;
 use fair_share::Pool;
 use iam::Iam;
-use node_audit::search::Records;
 use operation::{Call, Details, Fault, FaultKind, Handlers, Operations as _, page};
 use proto::access_review::v1::{
     CreatedCredential, GetAccessHistoryRequest, GetAccessHistoryResponse, IssuedSession, KnownValue,
@@ -20,20 +18,11 @@ use state_machine::{AccountId, View};
 use std::collections::BTreeSet;
 use std::fmt::Display;
 use std::sync::Arc;
-use tokio::runtime::Handle;
-use tokio::time::Instant;
 
 const ACTION: &str = "cloudtrail:LookupEvents";
 
-/// The records and values of a Region.
-pub(super) struct Searched {
-    pub(super) services: Reviewed,
-    pub(super) records: Records,
-    pub(super) rates: Arc<Rates>,
-}
-
 struct Histories {
-    region: Searched,
+    services: Reviewed,
     iam: Arc<Iam>,
     /// One page is searched at a time, because it takes a core.
     turn: Pool<AccountId>,
@@ -52,13 +41,11 @@ struct Cursor {
     is_complete: bool,
 }
 
-impl Searched {
-    /// The operation for the gateway.
-    pub(super) fn handlers(self, iam: Arc<Iam>) -> Handlers {
-        operation::handlers(Arc::new(Histories { region: self, iam, turn: Pool::new(1) }), |list| {
-            list.add::<GetAccessHistoryRequest, _, _, _>(get_access_history);
-        })
-    }
+/// The operation for the gateway.
+pub(super) fn handlers(services: Reviewed, iam: Arc<Iam>) -> Handlers {
+    operation::handlers(Arc::new(Histories { services, iam, turn: Pool::new(1) }), |list| {
+        list.add::<GetAccessHistoryRequest, _, _, _>(get_access_history);
+    })
 }
 
 async fn get_access_history(
@@ -66,18 +53,19 @@ async fn get_access_history(
     call: Call,
     request: GetAccessHistoryRequest,
 ) -> Result<GetAccessHistoryResponse, Fault> {
-    let Searched { services, rates, .. } = &histories.region;
+    let services = &histories.services;
     services.host.check_any(&*services.host.read().await?, &call, ACTION)?;
-    rates.admit(&call.caller.account, "cloudtrail", "LookupEvents", call.received_at)?;
+    services.rates.admit(&call.caller.account, "cloudtrail", "LookupEvents", call.received_at)?;
 
+    let runtime = services.runtime.clone();
     let queue = histories.turn.clone();
     let account = call.caller.account.clone();
-    in_turn(queue, account, move || Handle::current().block_on(histories.page(&call, &request))).await
+    in_turn(&*runtime, &queue, account, async move || histories.page(&call, &request).await).await
 }
 
 impl Histories {
     async fn page(&self, call: &Call, request: &GetAccessHistoryRequest) -> Result<GetAccessHistoryResponse, Fault> {
-        let host = &self.region.services.host;
+        let host = &self.services.host;
         let account = call.caller.account.as_str();
         let person = request.person();
         let scope = ["lockstep", "GetAccessHistory", account, person];
@@ -130,7 +118,7 @@ impl Histories {
     }
 
     fn resume(&self, scope: &[&str], token: &str) -> Result<Cursor, Fault> {
-        let json = self.region.services.host.vault.open_token(scope, token).ok();
+        let json = self.services.host.vault.open_token(scope, token).ok();
         let cursor = json.and_then(|json| serde_json::from_slice(&json).ok());
         cursor.ok_or_else(|| Fault::validation("NextToken does not continue this search."))
     }
@@ -143,7 +131,7 @@ impl Histories {
         activity: &mut Activity,
         mut records_left: usize,
     ) -> Result<BTreeSet<String>, Fault> {
-        let deadline = Instant::now() + HISTORY_PAGE_TIME;
+        let deadline = self.services.runtime.elapsed() + HISTORY_PAGE_TIME;
         let mut losses = BTreeSet::new();
         loop {
             let query = Query {
@@ -153,7 +141,7 @@ impl Histories {
                 prefilter: Some(prefilter(cursor.search.terms())),
             };
             let limit = records_left.min(HISTORY_BATCH_RECORDS);
-            let batch = self.region.records.search(query, cursor.place.take(), limit).await;
+            let batch = self.services.trails.search(query, cursor.place.take(), limit).await;
             let batch = batch.map_err(|cause| search_failed(&cause))?;
             for found in &batch.records {
                 cursor.search.visit(&Record::parse(&found.json).map_err(internal)?, activity);
@@ -168,7 +156,7 @@ impl Histories {
 
             records_left = records_left.saturating_sub(batch.records.len());
             let is_full = records_left == 0 || activity.values().len() >= HISTORY_PAGE_VALUES;
-            if cursor.is_complete || is_full || Instant::now() >= deadline {
+            if cursor.is_complete || is_full || self.services.runtime.elapsed() >= deadline {
                 return Ok(losses);
             }
         }
@@ -177,7 +165,7 @@ impl Histories {
     fn compare(&self, view: &dyn View, call: &Call, activity: Activity) -> History {
         // The values stay out of this call's record, which their owners in other accounts would get, with the person's name.
         let call = Call { details: Details::default(), ..call.clone() };
-        let Reviewed { ssm, secrets, .. } = &self.region.services;
+        let Reviewed { ssm, secrets, .. } = &self.services;
         activity.into_history(|kind, arn, known| {
             let stored = match kind {
                 ValueKind::Parameter => ssm.stored_versions(view, &call, arn, known),
@@ -258,7 +246,7 @@ fn search_failed(cause: &std::io::Error) -> Fault {
 }
 
 fn internal(cause: impl Display) -> Fault {
-    tracing::error!(%cause, "failed to search the audit trails for a history");
+    tracing::error!(target: LOG_TARGET, %cause, "failed to search the audit trails for a history");
     Fault::new(
         FaultKind::Internal,
         "InternalFailure",

@@ -1,11 +1,14 @@
 //! ListReaders, PlanAccess and CheckPolicy. Joins a Region's resources with the home Region's identities for an
 //! [access review](access::review).
 
+use super::runtime::{LOG_TARGET, Runtime, on_thread};
+use access::Rates;
 use access::organization::Organizations;
 use access::policy::{Policy, PolicyKind, ineffective_statements};
 use access::review::{
     Access, FolderReader, Identity, Plan, Planner, Purpose, Reader, Scope, Target, TooLarge, Verdict,
 };
+use cloudtrail::Trails;
 use fair_share::Pool;
 use iam::Iam;
 use kms::Kms;
@@ -19,15 +22,24 @@ use ssm::Ssm;
 use state_machine::{AccountId, View};
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use tokio::runtime::Handle;
 
-/// The services whose resources can be reviewed.
+/// What the reviews of one Region read.
 #[derive(Clone)]
-pub(super) struct Reviewed {
-    pub(super) host: Host,
-    pub(super) kms: Arc<Kms>,
-    pub(super) secrets: Arc<SecretsManager>,
-    pub(super) ssm: Arc<Ssm>,
+pub struct Reviewed {
+    /// The Region's tables, and the authorization of calls.
+    pub host: Host,
+    /// Has the policies and grants of the keys that encrypt values.
+    pub kms: Arc<Kms>,
+    /// Lists the secrets of a scope, with their policies and versions.
+    pub secrets: Arc<SecretsManager>,
+    /// Lists the parameters of a scope, with their versions.
+    pub ssm: Arc<Ssm>,
+    /// The audit records that GetAccessHistory searches.
+    pub trails: Arc<dyn Trails>,
+    /// Each page of such a search counts as a call of LookupEvents.
+    pub rates: Arc<Rates>,
+    /// Has the threads on which reviews run.
+    pub runtime: Arc<dyn Runtime>,
 }
 
 struct Reviews {
@@ -47,17 +59,17 @@ struct Views<'a> {
     organizations: &'a Arc<Organizations>,
 }
 
-impl Reviewed {
-    /// The operations for the gateway.
-    pub(super) fn handlers(self, iam: Arc<Iam>) -> Handlers {
-        let reviews = Arc::new(Reviews { services: self, iam, turn: Pool::new(1), check_turn: Pool::new(1) });
-        operation::handlers(reviews, |list| {
-            list.add::<CheckPolicyRequest, _, _, _>(check_policy);
-            list.add::<ListReadersRequest, _, _, _>(list_readers);
-            list.add::<PlanAccessRequest, _, _, _>(plan_access);
-        })
-    }
+/// The operations for the gateway.
+pub(super) fn handlers(services: Reviewed, iam: Arc<Iam>) -> Handlers {
+    let reviews = Arc::new(Reviews { services, iam, turn: Pool::new(1), check_turn: Pool::new(1) });
+    operation::handlers(reviews, |list| {
+        list.add::<CheckPolicyRequest, _, _, _>(check_policy);
+        list.add::<ListReadersRequest, _, _, _>(list_readers);
+        list.add::<PlanAccessRequest, _, _, _>(plan_access);
+    })
+}
 
+impl Reviewed {
     /// The stored values of a scope in each service, with the permission that they need.
     fn stored<'a>(
         &'a self,
@@ -91,8 +103,8 @@ async fn check_policy(
         "resource" => PolicyKind::Resource,
         _ => return Err(Fault::validation("Kind must be identity, key, trust or resource.")),
     };
-    let check = move || Ok(ineffective_statements(request.policy(), kind, request.arn.as_deref()));
-    let warnings = in_turn(reviews.check_turn.clone(), call.caller.account.clone(), check).await?;
+    let check = async move || Ok(ineffective_statements(request.policy(), kind, request.arn.as_deref()));
+    let warnings = in_turn(&*reviews.services.runtime, &reviews.check_turn, call.caller.account.clone(), check).await?;
     Ok(CheckPolicyResponse::default().with_warnings(warnings))
 }
 
@@ -123,30 +135,27 @@ async fn with_views<T: Send + 'static>(
     account: AccountId,
     review: impl FnOnce(&Reviews, Views<'_>) -> Result<T, Fault> + Send + 'static,
 ) -> Result<T, Fault> {
+    let runtime = reviews.services.runtime.clone();
     let queue = reviews.turn.clone();
-    let work = move || -> Result<T, Fault> {
-        let runtime = Handle::current();
-        let home = runtime.block_on(reviews.iam.host().read())?;
-        let region = runtime.block_on(reviews.services.host.read())?;
+    let work = async move || -> Result<T, Fault> {
+        let home = reviews.iam.host().read().await?;
+        let region = reviews.services.host.read().await?;
         let organizations = Arc::new(Organizations::read(&*region));
         review(&reviews, Views { home: &*home, region: &*region, organizations: &organizations })
     };
-    in_turn(queue, account, work).await
+    in_turn(&*runtime, &queue, account, work).await
 }
 
 /// Runs `work` on a thread that may block. It keeps its turn until it ends, even if the caller has left.
 pub(super) async fn in_turn<T: Send + 'static>(
-    queue: Pool<AccountId>,
+    runtime: &dyn Runtime,
+    queue: &Pool<AccountId>,
     account: AccountId,
-    work: impl FnOnce() -> Result<T, Fault> + Send + 'static,
+    work: impl AsyncFnOnce() -> Result<T, Fault> + Send + 'static,
 ) -> Result<T, Fault> {
     let turn = queue.acquire(account).await;
-    let task = tokio::task::spawn_blocking(move || {
-        let _turn = turn;
-        work()
-    });
-    task.await.map_err(|cause| {
-        tracing::error!(%cause, "failed to review access");
+    on_thread(runtime, turn, work).await.map_err(|cause| {
+        tracing::error!(target: LOG_TARGET, %cause, "failed to review access");
         Fault::from(state_machine::Unavailable::Poison)
     })?
 }

@@ -1,25 +1,25 @@
 //! The calls that a node makes for the caller of a job, such as ImportValues. Each is authorized, limited and recorded as that caller's own.
 
+use super::runtime::{Gateway, Runtime};
 use crate::base::limits::{IMPORT_READ_BYTES_MAX, IMPORT_THROTTLED_PAUSE};
 use api::{Api, CallError, Condition, Request};
-use gateway::Gateway;
 use operation::{Call, Details, Fault, FaultKind, Precondition};
 use serde_json::Value;
-use state_machine::{Attempt, Clock, RequestId, Unavailable};
+use state_machine::{Attempt, RequestId, Unavailable};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use tokio::time::Instant;
+use std::time::Duration;
 
 const THROTTLING: &str = "ThrottlingException";
 
 /// The API for the duration of one outer call.
 pub(super) struct CallerApi {
-    gateway: Arc<Gateway>,
-    clock: Arc<dyn Clock>,
+    runtime: Arc<dyn Runtime>,
+    gateway: Arc<dyn Gateway>,
     outer: Call,
     operation: OuterOperation,
-    /// No call starts after it.
-    deadline: Instant,
+    /// No call starts after it. On the clock of [`Runtime::elapsed`].
+    deadline: Duration,
     usage: Mutex<Usage>,
 }
 
@@ -38,14 +38,15 @@ struct Usage {
 }
 
 impl CallerApi {
+    /// Fails while the node has no gateway.
     pub(super) fn new(
-        gateway: Arc<Gateway>,
-        clock: Arc<dyn Clock>,
+        runtime: Arc<dyn Runtime>,
         outer: Call,
         operation: OuterOperation,
-        deadline: Instant,
-    ) -> Self {
-        Self { gateway, clock, outer, operation, deadline, usage: Mutex::default() }
+        deadline: Duration,
+    ) -> Result<Self, Unavailable> {
+        let gateway = runtime.gateway().ok_or(Unavailable::NoLeader)?;
+        Ok(Self { runtime, gateway, outer, operation, deadline, usage: Mutex::default() })
     }
 
     /// Returns the outer call's error for that of an inner one.
@@ -68,7 +69,7 @@ impl CallerApi {
             return Err(Fault::new(FaultKind::Denied, "AccessDeniedException", message));
         }
 
-        while Instant::now() < self.deadline {
+        while self.runtime.elapsed() < self.deadline {
             if self.usage().response_bytes > IMPORT_READ_BYTES_MAX {
                 return Err(too_large(operation));
             }
@@ -78,7 +79,7 @@ impl CallerApi {
             let details = call.details.clone();
             let response = self.gateway.call(call, request.service, request.operation, body).await;
             match response.ok_or(Unavailable::NoLeader)? {
-                Err(fault) if fault.code == THROTTLING => tokio::time::sleep(IMPORT_THROTTLED_PAUSE).await,
+                Err(fault) if fault.code == THROTTLING => self.runtime.pause(IMPORT_THROTTLED_PAUSE).await,
                 Err(fault) => return Err(fault),
                 Ok(response) => {
                     self.usage().response_bytes += response.len();
@@ -94,7 +95,7 @@ impl CallerApi {
             event_id: operation::call_uuid(),
             attempt: Attempt { id: inner_id(self.outer.attempt.id, request), ..self.outer.attempt },
             precondition: request.condition.map(|condition| Arc::new(Precondition::new(&condition.token()))),
-            received_at: self.clock.now(),
+            received_at: self.runtime.now(),
             details: Details::default(),
             ..self.outer.clone()
         }

@@ -9,5 +9,8 @@ mod import_values;
 mod isolation_gate;
 mod own_access;
 pub(crate) mod public_parameters;
+mod runtime;
+mod service;
 pub(crate) mod services;
 pub(crate) mod stack_runtime;
+mod tool_runtime;

@@ -13,7 +13,6 @@ use operation::{Call, Details, Fault, Handlers, Operations as _};
 use proto::access_review::v1::{AccessGrant, DeniedAction, GetOwnAccessRequest, GetOwnAccessResponse};
 use state_machine::{AccountId, View};
 use std::sync::Arc;
-use tokio::runtime::Handle;
 
 struct OwnAccess {
     services: Reviewed,
@@ -39,12 +38,12 @@ async fn get_own_access(
     };
     let actions = request.actions.iter().map(known).collect::<Result<Vec<&'static str>, Fault>>()?;
 
+    let runtime = own.services.runtime.clone();
     let queue = own.turn.clone();
     let account = call.caller.account.clone();
-    let work = move || -> Result<GetOwnAccessResponse, Fault> {
-        let runtime = Handle::current();
-        let home = runtime.block_on(own.iam.host().read())?;
-        let region = runtime.block_on(own.services.host.read())?;
+    let work = async move || -> Result<GetOwnAccessResponse, Fault> {
+        let home = own.iam.host().read().await?;
+        let region = own.services.host.read().await?;
 
         // No authorization runs here, so check separately that the credential is still valid.
         access::credential_stands(&**own.iam.identities(), &*home, &call.caller)?;
@@ -54,7 +53,7 @@ async fn get_own_access(
         let grants = if request.list_grants() { grants_of(&identity) } else { Vec::new() };
         Ok(GetOwnAccessResponse::default().with_denied(denied).with_grants(grants))
     };
-    in_turn(queue, account, work).await
+    in_turn(&*runtime, &queue, account, work).await
 }
 
 impl OwnAccess {

@@ -10,14 +10,13 @@ use crate::tasks::delivery::event_targets::ConfiguredTargets;
 use crate::tasks::delivery::rotation_functions::ConfiguredFunctions;
 use crate::tasks::delivery::sns_endpoints::{self, ConfiguredEndpoints, NotificationSite};
 use crate::tasks::disaster_recovery::new_material;
-use crate::tasks::hosting::access_grants;
-use crate::tasks::hosting::access_history::Searched;
 use crate::tasks::hosting::access_review::Reviewed;
-use crate::tasks::hosting::import_values;
 use crate::tasks::hosting::isolation_gate::IsolationGate;
-use crate::tasks::hosting::own_access;
 use crate::tasks::hosting::public_parameters::ConfiguredCatalogue;
+use crate::tasks::hosting::runtime::Runtime;
+use crate::tasks::hosting::service::{job_handlers, review_handlers};
 use crate::tasks::hosting::stack_runtime::{LateGateway, StackRuntime};
+use crate::tasks::hosting::tool_runtime::ToolRuntime;
 use crate::{Config, SystemClock};
 use access::{NamedRate, Rates};
 use acm::{Acm, AcmeBackend, Issuer, Mailer, PublicCertificates};
@@ -159,7 +158,6 @@ pub(crate) struct Served {
     /// All operations but those of `iam`.
     handlers: Handlers,
     reviewed: Reviewed,
-    searched: Searched,
     acme: AcmeSite,
     approvals: ApprovalSite,
     notifications: NotificationSite,
@@ -227,8 +225,16 @@ pub(crate) fn start(
     let reloadable = live.clone();
     let acmpca = acmpca.with_retention_days(move || reloadable.get().limits.expired_certificate_days);
     let acmpca = Arc::new(acmpca.with_meter(cloudwatch.clone()));
-    let reviewed = Reviewed { host: host.clone(), kms: kms.clone(), secrets: secrets.clone(), ssm: ssm.clone() };
-    let searched = Searched { services: reviewed.clone(), records: Records::of(member), rates: member.rates.clone() };
+    let tool_runtime: Arc<dyn Runtime> = Arc::new(ToolRuntime::new(gateway.clone(), member.clock.clone()));
+    let reviewed = Reviewed {
+        host: host.clone(),
+        kms: kms.clone(),
+        secrets: secrets.clone(),
+        ssm: ssm.clone(),
+        trails: Arc::new(Records::of(member)),
+        rates: member.rates.clone(),
+        runtime: tool_runtime.clone(),
+    };
     let ram = Arc::new(Ram::new(host.clone(), kms.clone(), ssm.clone(), acmpca.clone()));
 
     let network = ChallengeNetwork::new(&config.acme, config.seal == SealConfig::Dev);
@@ -242,8 +248,6 @@ pub(crate) fn start(
     let targets = gate.wrap(Arc::new(ConfiguredTargets::new(host.clone(), live.clone(), functions, sns.clone())));
     let events = Arc::new(EventBridge::new(host.clone(), regions, targets, Records::of(member)));
 
-    let access_jobs = access_grants::handlers(gateway.clone(), member.clock.clone());
-    let imports = import_values::handlers(gateway.clone(), member.clock.clone());
     let anchors = Arc::new(RolesAnywhere::new(host.clone(), acmpca.clone()));
     let stacks =
         Arc::new(CloudFormation::new(host.clone(), Arc::new(StackRuntime::new(member, config.region(), gateway))));
@@ -254,8 +258,7 @@ pub(crate) fn start(
     let running = running.with(&acmpca).with(&acm).with(&cloudtrail).with(&events).with(&sns).with(&cloudwatch);
     let Running { mut names, mut handlers, mut jobs } = running.with(&anchors).with(&stacks).with(&tagging);
     handlers.extend(values.handlers());
-    handlers.extend(imports);
-    handlers.extend(access_jobs);
+    handlers.extend(job_handlers(&tool_runtime));
     // IAM already runs as a part of the member.
     names.insert(0, Iam::NAME);
     member.iam.jobs(&mut jobs);
@@ -270,7 +273,6 @@ pub(crate) fn start(
         Served {
             handlers,
             reviewed,
-            searched,
             acme,
             approvals,
             notifications,
@@ -289,8 +291,7 @@ pub(crate) fn start(
 pub(crate) fn served(region: Region, replica: Arc<dyn Replica>, served: Served, home: &Arc<Iam>) -> Services {
     let services = Services::new(region, replica, home.host().replica.clone(), home.identities().clone());
     let services = services.with(served.handlers).with(home.handlers()).metered(served.meter).trusting(served.anchors);
-    let services = services.with(own_access::handlers(served.reviewed.clone(), home.clone()));
-    let services = services.with(served.reviewed.handlers(home.clone())).with(served.searched.handlers(home.clone()));
+    let services = services.with(review_handlers(served.reviewed, home));
     let services = services.with_site(acme_site::PATH, Arc::new(served.acme));
     let services = services.with_site(domain_approval_page::PATH, Arc::new(served.approvals));
     services.with_site(sns_endpoints::PATH, Arc::new(served.notifications))

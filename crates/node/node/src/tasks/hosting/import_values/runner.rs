@@ -3,25 +3,22 @@
 use super::{change, export, history, import, rollback};
 use crate::base::limits::{IMPORT_THREADS_MAX, IMPORT_TIME_MAX};
 use crate::tasks::hosting::caller_api::{CallerApi, OuterOperation};
-use crate::tasks::hosting::stack_runtime::LateGateway;
+use crate::tasks::hosting::runtime::{Runtime, on_thread};
 use fair_share::Pool;
 use operation::{Call, Fault, Handlers, Operations as _};
 use proto::Operation;
 use proto::import_values::v1::{
     ChangeValuesRequest, ExportValuesRequest, ImportValuesRequest, ListValueChangesRequest, RollBackValuesRequest,
 };
-use state_machine::{AccountId, Clock, Unavailable};
-use std::sync::{Arc, Weak};
-use tokio::runtime::Handle;
-use tokio::time::Instant;
+use state_machine::{AccountId, Unavailable};
+use std::sync::Arc;
 
 /// The gateway has checked a bearer token for these.
 const CALLED_SERVICES: &[&str] = &["lockstep", "secretsmanager", "ssm"];
 
 /// The jobs of one Region.
 struct Runner {
-    gateway: LateGateway,
-    clock: Arc<dyn Clock>,
+    runtime: Arc<dyn Runtime>,
     /// An account runs one job at a time, so that it cannot take all threads.
     threads: Pool<AccountId>,
 }
@@ -34,8 +31,8 @@ pub(super) struct Context {
 }
 
 /// The operations for the gateway.
-pub fn handlers(gateway: LateGateway, clock: Arc<dyn Clock>) -> Handlers {
-    let runner = Arc::new(Runner { gateway, clock, threads: Pool::one_each(IMPORT_THREADS_MAX) });
+pub fn handlers(runtime: Arc<dyn Runtime>) -> Handlers {
+    let runner = Arc::new(Runner { runtime, threads: Pool::one_each(IMPORT_THREADS_MAX) });
     operation::handlers(runner, |list| {
         list.add::<ChangeValuesRequest, _, _, _>(|runner, call, request| run(runner, call, request, change::run));
         list.add::<ExportValuesRequest, _, _, _>(|runner, call, request| run(runner, call, request, export::run));
@@ -56,19 +53,15 @@ where
     Response: Send + 'static,
     Job: Future<Output = Result<Response, Fault>> + 'static,
 {
-    let deadline = Instant::now() + IMPORT_TIME_MAX;
+    let deadline = runner.runtime.elapsed() + IMPORT_TIME_MAX;
     let thread = runner.threads.acquire(call.caller.account.clone()).await;
 
-    let gateway = runner.gateway.get().and_then(Weak::upgrade).ok_or(Unavailable::NoLeader)?;
     let is_retry = call.attempt.is_retry;
     let operation = OuterOperation { name: Request::NAME, services: CALLED_SERVICES };
-    let api = CallerApi::new(gateway, runner.clock.clone(), call, operation, deadline);
+    let api = CallerApi::new(runner.runtime.clone(), call, operation, deadline)?;
 
     // Parsing and planning take a core. On their own thread, the inner calls also get their records if this future is dropped.
-    let running = tokio::task::spawn_blocking(move || {
-        let _thread = thread;
-        Handle::current().block_on(job(Context { api, is_retry }, request))
-    });
+    let running = on_thread(&*runner.runtime, thread, async move || job(Context { api, is_retry }, request).await);
     // The process's hook has logged a panic.
     running.await.map_err(|_| Unavailable::Poison)?
 }
