@@ -291,34 +291,7 @@ pub const REGION_MERGE_TIMEOUT: Duration = Duration::from_secs(60);
 pub const SLOW_COMMAND_PAUSE: Duration = Duration::from_secs(10);
 /// Threads that evaluate templates, and those that run the operations of stacks. The accounts share them.
 pub const STACK_THREADS_MAX: usize = 4;
-/// After this time, a page of GetAccessHistory reads no further batch. Pages wait for each other, within the clients' timeouts.
-pub const HISTORY_PAGE_TIME: Duration = Duration::from_millis(500);
-/// Audit records of such a page. Each can add a session or a credential to the response.
-pub const HISTORY_PAGE_RECORDS_MAX: usize = 20_000;
-/// With this many values, a page reads no further batch. Each is authorized and looked up.
-pub const HISTORY_PAGE_VALUES: usize = 2_000;
-/// Audit records of a batch: about those of a block, which each batch parses whole.
-pub const HISTORY_BATCH_RECORDS: usize = 1_000;
 
-/// Concurrent grants, revocations, offboardings and lists of grants in a Region. Each takes a thread, which mostly waits.
-pub const ACCESS_JOB_THREADS_MAX: usize = 4;
-/// After this time, such a job starts no further call. The gateway allows 10 seconds.
-pub const ACCESS_JOB_TIME_MAX: Duration = Duration::from_secs(8);
-/// After this time, an offboarding stops searching the audit trails, so that it can still read the keys and grants back.
-pub const OFFBOARD_SEARCH_TIME_MAX: Duration = Duration::from_secs(6);
-
-/// Concurrent calls of ImportValues and the other jobs on many values in a Region. Each takes a thread, and can hold some hundred MiB.
-pub const IMPORT_THREADS_MAX: usize = 2;
-/// After this time, ImportValues starts no further call. The gateway allows 10 seconds, which leaves time for the last one.
-pub const IMPORT_TIME_MAX: Duration = Duration::from_secs(7);
-/// Pause of ImportValues after a throttled call.
-pub const IMPORT_THROTTLED_PAUSE: Duration = Duration::from_millis(100);
-/// Size of the responses after which ImportValues starts no further call: a full GetValues for each side of a copy, and their lists.
-pub const IMPORT_READ_BYTES_MAX: usize = 48 << 20;
-/// Line ends, quotes and separators in the text of ImportValues: 25 for each of the most values.
-pub const IMPORT_MARKS_MAX: usize = 250_000;
-/// Characters of a value that a preview shows.
-pub const IMPORT_EXCERPT_CHARS: usize = 80;
 /// Rows of the due queue that are read at a time.
 pub const DUE_BATCH: usize = 100;
 /// Due commands of one account that run or wait in one lane. The others stay on disk until a later pass.

@@ -10,11 +10,8 @@ use crate::tasks::delivery::event_targets::ConfiguredTargets;
 use crate::tasks::delivery::rotation_functions::ConfiguredFunctions;
 use crate::tasks::delivery::sns_endpoints::{self, ConfiguredEndpoints, NotificationSite};
 use crate::tasks::disaster_recovery::new_material;
-use crate::tasks::hosting::access_review::Reviewed;
 use crate::tasks::hosting::isolation_gate::IsolationGate;
 use crate::tasks::hosting::public_parameters::ConfiguredCatalogue;
-use crate::tasks::hosting::runtime::Runtime;
-use crate::tasks::hosting::service::{job_handlers, review_handlers};
 use crate::tasks::hosting::stack_runtime::{LateGateway, StackRuntime};
 use crate::tasks::hosting::tool_runtime::ToolRuntime;
 use crate::{Config, SystemClock};
@@ -47,6 +44,7 @@ use state_machine::{Machine, Region, Replica};
 use std::sync::Arc;
 use tagging::Tagging;
 use tokio::sync::Notify;
+use tool_operations::{Reviewed, Runtime, job_handlers, review_handlers};
 use values::Values;
 
 #[cfg(test)]

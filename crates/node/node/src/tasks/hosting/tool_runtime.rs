@@ -1,6 +1,5 @@
 //! What the operations behind the tools get from their node: the gateway for their calls, threads and clocks.
 
-use super::runtime::{self, Job, Runtime, ThreadError};
 use super::stack_runtime::LateGateway;
 use async_trait::async_trait;
 use gateway::Gateway;
@@ -10,6 +9,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 use tokio::runtime::Handle;
 use tokio::time::Instant;
+use tool_operations::{Job, Runtime, ThreadError};
 
 /// The runtime of one Region.
 pub(super) struct ToolRuntime {
@@ -26,7 +26,7 @@ impl ToolRuntime {
 
 #[async_trait]
 impl Runtime for ToolRuntime {
-    fn gateway(&self) -> Option<Arc<dyn runtime::Gateway>> {
+    fn gateway(&self) -> Option<Arc<dyn tool_operations::Gateway>> {
         let gateway = self.gateway.get().and_then(Weak::upgrade)?;
         Some(Arc::new(OpenGateway(gateway)))
     }
@@ -53,7 +53,7 @@ impl Runtime for ToolRuntime {
 struct OpenGateway(Arc<Gateway>);
 
 #[async_trait]
-impl runtime::Gateway for OpenGateway {
+impl tool_operations::Gateway for OpenGateway {
     async fn call(
         &self,
         call: Call,

@@ -2,9 +2,9 @@
 //!
 //! They have no permission of their own. A job reads and changes only by calls that the node makes as the caller.
 
-use super::caller_api::{CallerApi, OuterOperation};
-use super::runtime::{Runtime, on_thread};
-use crate::base::limits::{ACCESS_JOB_THREADS_MAX, ACCESS_JOB_TIME_MAX, OFFBOARD_SEARCH_TIME_MAX};
+use crate::caller_api::{CallerApi, OuterOperation};
+use crate::limits::{ACCESS_JOB_THREADS_MAX, ACCESS_JOB_TIME_MAX, OFFBOARD_SEARCH_TIME_MAX};
+use crate::runtime::{Runtime, on_thread};
 use access_grants::{
     Access, Account, AttachedGrant, Finding, Grant, GrantPlan, Grantee, Offboarding, Permission, Reader, Recognized,
     Revocation, Scope, Subject, ask_other_regions, list_grants, offboard, search_history, warn_if_empty,
@@ -32,7 +32,7 @@ struct AccessJobs {
 }
 
 /// The operations for the gateway.
-pub(super) fn handlers(runtime: Arc<dyn Runtime>) -> Handlers {
+pub(crate) fn handlers(runtime: Arc<dyn Runtime>) -> Handlers {
     let jobs = Arc::new(AccessJobs { runtime, threads: Pool::one_each(ACCESS_JOB_THREADS_MAX) });
     operation::handlers(jobs, |list| {
         list.add::<GrantAccessRequest, _, _, _>(grant_access);
@@ -240,7 +240,7 @@ fn parse_grantee(message: v1::Grantee) -> Result<Grantee, Fault> {
     Ok(grantee)
 }
 
-pub(super) fn public_grant(attached: AttachedGrant) -> v1::AccessGrant {
+pub(crate) fn public_grant(attached: AttachedGrant) -> v1::AccessGrant {
     let message = v1::AccessGrant::default().with_principal(attached.principal).with_policy_arn(attached.policy);
     let Some(Recognized { grant, reader, region }) = attached.recognized else { return message.with_access("unknown") };
     message

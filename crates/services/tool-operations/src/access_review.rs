@@ -1,7 +1,7 @@
 //! ListReaders, PlanAccess and CheckPolicy. Joins a Region's resources with the home Region's identities for an
 //! [access review](access::review).
 
-use super::runtime::{LOG_TARGET, Runtime, on_thread};
+use crate::runtime::{LOG_TARGET, Runtime, on_thread};
 use access::Rates;
 use access::organization::Organizations;
 use access::policy::{Policy, PolicyKind, ineffective_statements};
@@ -60,7 +60,7 @@ struct Views<'a> {
 }
 
 /// The operations for the gateway.
-pub(super) fn handlers(services: Reviewed, iam: Arc<Iam>) -> Handlers {
+pub(crate) fn handlers(services: Reviewed, iam: Arc<Iam>) -> Handlers {
     let reviews = Arc::new(Reviews { services, iam, turn: Pool::new(1), check_turn: Pool::new(1) });
     operation::handlers(reviews, |list| {
         list.add::<CheckPolicyRequest, _, _, _>(check_policy);
@@ -147,7 +147,7 @@ async fn with_views<T: Send + 'static>(
 }
 
 /// Runs `work` on a thread that may block. It keeps its turn until it ends, even if the caller has left.
-pub(super) async fn in_turn<T: Send + 'static>(
+pub(crate) async fn in_turn<T: Send + 'static>(
     runtime: &dyn Runtime,
     queue: &Pool<AccountId>,
     account: AccountId,

@@ -1,6 +1,6 @@
 //! Turns the errors of jobs into those of their calls. An error of an inner call keeps its code.
 
-use crate::tasks::hosting::caller_api::CallerApi;
+use crate::caller_api::CallerApi;
 use operation::{Fault, FaultKind, PreconditionError};
 use transfer::{Error, ReadError, folder};
 

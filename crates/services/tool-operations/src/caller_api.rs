@@ -1,7 +1,7 @@
 //! The calls that a node makes for the caller of a job, such as ImportValues. Each is authorized, limited and recorded as that caller's own.
 
-use super::runtime::{Gateway, Runtime};
-use crate::base::limits::{IMPORT_READ_BYTES_MAX, IMPORT_THROTTLED_PAUSE};
+use crate::limits::{IMPORT_READ_BYTES_MAX, IMPORT_THROTTLED_PAUSE};
+use crate::runtime::{Gateway, Runtime};
 use api::{Api, CallError, Condition, Request};
 use operation::{Call, Details, Fault, FaultKind, Precondition};
 use serde_json::Value;
@@ -13,7 +13,7 @@ use std::time::Duration;
 const THROTTLING: &str = "ThrottlingException";
 
 /// The API for the duration of one outer call.
-pub(super) struct CallerApi {
+pub(crate) struct CallerApi {
     runtime: Arc<dyn Runtime>,
     gateway: Arc<dyn Gateway>,
     outer: Call,
@@ -24,7 +24,7 @@ pub(super) struct CallerApi {
 }
 
 /// The operation of an outer call.
-pub(super) struct OuterOperation {
+pub(crate) struct OuterOperation {
     pub name: &'static str,
     /// The services that it may call. The gateway has checked a bearer token only for these.
     pub services: &'static [&'static str],
@@ -39,7 +39,7 @@ struct Usage {
 
 impl CallerApi {
     /// Fails while the node has no gateway.
-    pub(super) fn new(
+    pub(crate) fn new(
         runtime: Arc<dyn Runtime>,
         outer: Call,
         operation: OuterOperation,
@@ -50,7 +50,7 @@ impl CallerApi {
     }
 
     /// Returns the outer call's error for that of an inner one.
-    pub(super) fn fault(&self, cause: &CallError, message: String) -> Fault {
+    pub(crate) fn fault(&self, cause: &CallError, message: String) -> Fault {
         let CallError::Refused { code, .. } = cause else { return Fault { message, ..Unavailable::Unknown.into() } };
         match self.usage().kinds.get_key_value(code.as_str()) {
             // Clients would retry a throttled call, which starts over and ends at the same point.

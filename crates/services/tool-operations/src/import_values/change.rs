@@ -3,7 +3,7 @@
 use super::faults::{changed, fault};
 use super::members::{self, name_of};
 use super::runner::Context;
-use crate::tasks::hosting::caller_api::CallerApi;
+use crate::caller_api::CallerApi;
 use operation::Fault;
 use proto::import_values::v1::{self, ChangeRow, ChangeValuesRequest, ChangeValuesResponse};
 use serde_json::json;

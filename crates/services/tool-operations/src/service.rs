@@ -1,8 +1,8 @@
 //! The operations for the gateway, in two groups.
 
-use super::access_review::{self, Reviewed};
-use super::runtime::Runtime;
-use super::{access_grants, access_history, import_values, own_access};
+use crate::access_review::{self, Reviewed};
+use crate::runtime::Runtime;
+use crate::{access_grants, access_history, import_values, own_access};
 use iam::Iam;
 use operation::Handlers;
 use std::sync::Arc;

@@ -3,7 +3,7 @@
 //! It needs no permission, because a caller could find out the same by trying. A resource's policy and tags count only if the
 //! caller may describe the resource.
 
-use super::access_review::{Reviewed, in_turn};
+use crate::access_review::{Reviewed, in_turn};
 use access::review::{Check, Identity, Impossible};
 use access::{ResourceArn, ResourceType};
 use access_grants::{AttachedGrant, Policy};
@@ -22,7 +22,7 @@ struct OwnAccess {
 }
 
 /// The operation for the gateway.
-pub(super) fn handlers(services: Reviewed, iam: Arc<Iam>) -> Handlers {
+pub(crate) fn handlers(services: Reviewed, iam: Arc<Iam>) -> Handlers {
     operation::handlers(Arc::new(OwnAccess { services, iam, turn: Pool::new(1) }), |list| {
         list.add::<GetOwnAccessRequest, _, _, _>(get_own_access);
     })
@@ -115,7 +115,7 @@ fn grants_of(identity: &Identity) -> Vec<AccessGrant> {
         let recognized = Policy::recognize(arn, &serde_json::from_str(policy.text()).ok()?)?;
         Some(AttachedGrant { principal: identity.arn.to_string(), policy: arn.clone(), recognized: Some(recognized) })
     });
-    grants.map(super::access_grants::public_grant).collect()
+    grants.map(crate::access_grants::public_grant).collect()
 }
 
 fn public_denial(action: &str, reason: Impossible) -> DeniedAction {

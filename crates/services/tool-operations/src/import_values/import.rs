@@ -3,8 +3,8 @@
 use super::faults::{changed, fault};
 use super::members::{self, digest, name_of};
 use super::runner::Context;
-use crate::base::limits::{IMPORT_EXCERPT_CHARS, IMPORT_MARKS_MAX};
-use crate::tasks::hosting::caller_api::CallerApi;
+use crate::caller_api::CallerApi;
+use crate::limits::{IMPORT_EXCERPT_CHARS, IMPORT_MARKS_MAX};
 use operation::{Fault, FaultKind};
 use proto::import_values::VALUES_MAX;
 use proto::import_values::v1::{self, ImportValuesRequest, ImportValuesResponse};

@@ -11,4 +11,4 @@ mod members;
 mod rollback;
 mod runner;
 
-pub(super) use runner::handlers;
+pub(crate) use runner::handlers;

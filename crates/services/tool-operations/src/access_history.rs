@@ -2,9 +2,9 @@
 //!
 //! The node keeps no search. Its state is in the page token, so any node continues it.
 
-use super::access_review::{Reviewed, in_turn};
-use super::runtime::LOG_TARGET;
-use crate::base::limits::{HISTORY_BATCH_RECORDS, HISTORY_PAGE_RECORDS_MAX, HISTORY_PAGE_TIME, HISTORY_PAGE_VALUES};
+use crate::access_review::{Reviewed, in_turn};
+use crate::limits::{HISTORY_BATCH_RECORDS, HISTORY_PAGE_RECORDS_MAX, HISTORY_PAGE_TIME, HISTORY_PAGE_VALUES};
+use crate::runtime::LOG_TARGET;
 use access_history::{AGE_SECONDS_MAX, Activity, History, Record, Search, Source, Stored, Term, ValueKind};
 use audit_trail::{Hole, Place, Prefilter, Query, describe_deletion};
 use fair_share::Pool;
@@ -42,7 +42,7 @@ struct Cursor {
 }
 
 /// The operation for the gateway.
-pub(super) fn handlers(services: Reviewed, iam: Arc<Iam>) -> Handlers {
+pub(crate) fn handlers(services: Reviewed, iam: Arc<Iam>) -> Handlers {
     operation::handlers(Arc::new(Histories { services, iam, turn: Pool::new(1) }), |list| {
         list.add::<GetAccessHistoryRequest, _, _, _>(get_access_history);
     })

@@ -1,9 +1,9 @@
 //! Runs each job on a thread of its own, with an API that calls as the job's caller.
 
 use super::{change, export, history, import, rollback};
-use crate::base::limits::{IMPORT_THREADS_MAX, IMPORT_TIME_MAX};
-use crate::tasks::hosting::caller_api::{CallerApi, OuterOperation};
-use crate::tasks::hosting::runtime::{Runtime, on_thread};
+use crate::caller_api::{CallerApi, OuterOperation};
+use crate::limits::{IMPORT_THREADS_MAX, IMPORT_TIME_MAX};
+use crate::runtime::{Runtime, on_thread};
 use fair_share::Pool;
 use operation::{Call, Fault, Handlers, Operations as _};
 use proto::Operation;
@@ -31,7 +31,7 @@ pub(super) struct Context {
 }
 
 /// The operations for the gateway.
-pub fn handlers(runtime: Arc<dyn Runtime>) -> Handlers {
+pub(crate) fn handlers(runtime: Arc<dyn Runtime>) -> Handlers {
     let runner = Arc::new(Runner { runtime, threads: Pool::one_each(IMPORT_THREADS_MAX) });
     operation::handlers(runner, |list| {
         list.add::<ChangeValuesRequest, _, _, _>(|runner, call, request| run(runner, call, request, change::run));
