@@ -6,6 +6,8 @@ use std::time::Duration;
 pub(crate) const LOG_QUEUE_BYTES: usize = 8 << 20;
 /// The latest log lines that are kept for a support bundle, in bytes.
 pub(crate) const LOG_RECENT_BYTES: usize = 1 << 20;
+/// A process that ends waits this long for its log.
+pub const LOG_FLUSH_TIMEOUT: Duration = Duration::from_secs(1);
 /// How long a node reports that log lines were lost: longer than the interval of a scrape.
 pub(crate) const LOG_LOSS_TIME: Duration = Duration::from_secs(60);
 /// Pause before the next write to a standard error that is non-blocking and full.
@@ -16,10 +18,6 @@ pub(crate) const LOG_LINGER: Duration = Duration::from_millis(10);
 
 /// Shortest pause between two runs of a task that follows the node's state.
 pub const RECONCILE_INTERVAL: Duration = Duration::from_millis(200);
-
-/// A process that ends waits this long for its log.
-pub const LOG_FLUSH_TIMEOUT: Duration = Duration::from_secs(1);
-
 /// Longest pause between them. A change that only the clock or the disk shows is noticed this late.
 pub const IDLE_INTERVAL: Duration = Duration::from_secs(2);
 
@@ -31,6 +29,5 @@ pub const UNSEAL_RETRY: Duration = Duration::from_secs(2);
 
 /// A node that joins asks its peers for this long: one may be electing, or may not have applied the admission yet.
 pub const ADMISSION_TIMEOUT: Duration = Duration::from_secs(10);
-
 /// The pause before a joining node asks all its peers again.
 pub const ADMISSION_RETRY: Duration = Duration::from_millis(50);

@@ -135,12 +135,18 @@ impl Command for EndRootKeyReplacement {
 mod tests {
     use super::*;
     use crate::admission::testing::admitted;
-    use crate::v1::RemoveNode;
     use state_machine::cluster::{AnnounceKeyring, AnnouncedKeyring, CommitKeyring};
     use state_machine::testing::Tables;
 
     fn apply<C: Command>(tables: &mut Tables, command: C) {
         tables.apply(Timestamp::from_millis(50), command).map(drop).expect("accepted");
+    }
+
+    fn remove(tables: &mut Tables, id: NodeId) {
+        let record = NodeRecord { removed_at: 50, ..records::node(tables, id).expect("admitted") };
+        let mut writes = Writes::new();
+        writes.put_message(records::node_key(id), &record);
+        tables.commit(&writes);
     }
 
     fn announce(tables: &mut Tables) -> CommitKeyring {
@@ -162,7 +168,7 @@ mod tests {
         apply(tables, ReplaceRootKeys {});
         assert_eq!(pending(tables), [2, 3]);
 
-        apply(tables, RemoveNode { node_id: 3 });
+        remove(tables, NodeId(3));
         apply(tables, ReplaceRootKeys {});
         apply(tables, NoteRootKey { requested_at: 50, node_id: 2 });
         assert_eq!(pending(tables), [1, 2], "a late note does not count");
