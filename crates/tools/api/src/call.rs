@@ -35,6 +35,7 @@ pub fn encode<M: Model>(message: &M) -> Value {
 
 /// Reads the response of an operation. The server may be AWS or a newer node, so no constraint of the model applies, and unknown
 /// members are ignored. An unknown value of an enumeration is a negative number, for which the getter returns `Unspecified`.
+/// An absent member is `None`, but an absent list is an empty one.
 ///
 /// # Errors
 /// [`CallError::NoAnswer`] if a member has the wrong type. It quotes nothing from the response.

@@ -3,7 +3,7 @@
 use crate::{Api, CallError, Condition, Request, audit_loss, call, call_if, decode, encode, pages, rejected};
 use futures::FutureExt as _;
 use proto::cloudtrail::v1::LookupEventsRequest;
-use proto::{iam::v1 as iam, kms::v1 as kms, secretsmanager::v1 as secrets, ssm::v1 as ssm};
+use proto::{iam::v1 as iam, kms::v1 as kms, ssm::v1 as ssm};
 use serde_json::{Value, json};
 use std::sync::Mutex;
 
@@ -60,11 +60,15 @@ fn encode_keeps_empty_members_and_omits_absent_ones() {
 
 #[test]
 fn decode_keeps_empty_members_apart_from_absent_ones() {
-    let empty = decode::<secrets::DescribeSecretRequest>(&json!({"Description": "", "Tags": []})).unwrap();
-    assert_eq!((empty.description.as_deref(), empty.empty_tags), (Some(""), true));
-
-    let absent = decode::<secrets::DescribeSecretRequest>(&json!({"Description": null})).unwrap();
-    assert_eq!((absent.description, absent.empty_tags), (None, false));
+    let description = |response| {
+        decode::<ssm::DescribeParametersRequest>(&json!({"Parameters": [response]}))
+            .unwrap()
+            .parameters
+            .remove(0)
+            .description
+    };
+    assert_eq!(description(json!({"Description": ""})), Some(String::new()));
+    assert_eq!(description(json!({"Description": null})), None);
 }
 
 #[test]
@@ -116,8 +120,8 @@ fn a_list_without_an_end_is_an_error() {
 
 #[test]
 fn a_failed_page_is_requested_again() {
-    let server = Mock::new([Ok(json!({"NextToken": "t"})), Ok(json!({"SecretList": 1})), Ok(json!({}))]);
-    let mut pages = pages(&server, secrets::ListSecretsRequest::default());
+    let server = Mock::new([Ok(json!({"NextToken": "t"})), Ok(json!({"Parameters": 1})), Ok(json!({}))]);
+    let mut pages = pages(&server, ssm::DescribeParametersRequest::default());
 
     assert!(run(pages.next()).is_ok());
     assert!(run(pages.next()).is_err() && !pages.is_done());
