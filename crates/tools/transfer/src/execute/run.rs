@@ -6,7 +6,8 @@ use super::outcome::{AfterFailure, Failure, Outcome, Report};
 use super::single;
 use crate::limits::CALLS_MAX;
 use crate::plan::{Plan, Write};
-use crate::{CallError, Note, Progress};
+use crate::{Note, Progress};
+use api::CallError;
 use futures::future::join_all;
 use std::collections::VecDeque;
 
@@ -145,7 +146,7 @@ impl<'a> Run<'a> {
             }
             Err(failure) => {
                 // After an outage, each of the remaining calls would wait for its own timeout.
-                let is_outage = matches!(failure.cause, CallError::NoResponse(_));
+                let is_outage = matches!(failure.cause, CallError::NoAnswer(_));
                 self.is_stopped |= is_outage || self.after_failure == AfterFailure::Stop;
                 Outcome::Failed(failure)
             }

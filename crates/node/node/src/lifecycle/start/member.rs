@@ -3,30 +3,31 @@
 
 use super::local_state::LocalState;
 use super::{background, formats};
-use crate::base::config::PeerCluster;
 use crate::base::messages::v1::DiskEncryption;
-use crate::base::problems::Problems;
 use crate::lifecycle::ports::{self, peer_port, peer_port::PeerPort};
-use crate::state::audit::Audit;
-use crate::state::disk::quarantine;
-use crate::state::identity_providers::ProviderKeyCache;
-use crate::state::keys::identity::Identity;
-use crate::state::keys::own_identity::OwnIdentity;
-use crate::state::keys::{expiry, peer_tls};
 use crate::state::member::{Member, raft_member};
 use crate::state::peer_clusters::PeerClusters;
 use crate::state::peer_clusters::port::RegionPort;
-use crate::state::peers::known_peers::KnownPeers;
-use crate::state::peers::member_keys::MemberKeys;
-use crate::state::peers::relay::PeerTransport;
+use crate::state::soft_policies;
 use crate::state::threads::Threads;
-use crate::state::{soft_policies, succession};
 use crate::tasks::hosting::services;
-use crate::tasks::security::audit_upkeep::keepers;
 use crate::{Config, DataDirectory, NodeError, SealConfig};
 use access::Authority;
 use crypto::Vault;
 use iam::{Iam, Identities};
+use node_audit::keepers;
+use node_base::problems::Problems;
+use node_config::PeerCluster;
+use node_disk::quarantine;
+use node_identity_providers::ProviderKeyCache;
+use node_keys::identity::Identity;
+use node_keys::own_identity::OwnIdentity;
+use node_keys::{expiry, peer_tls};
+use node_peers::known_peers::KnownPeers;
+use node_peers::member_keys::MemberKeys;
+use node_peers::relay::PeerTransport;
+use node_state::audit::Audit;
+use node_state::{MemberState, succession};
 use operation::Host;
 use raft::{EngineView, Eviction, Node, NodeSlot, Parts, SharedTls, Timing};
 use recovery::progress::Stages;
@@ -103,52 +104,56 @@ pub(crate) async fn start(
 
     let rate_uses = Arc::<tokio::sync::Notify>::default();
     let disk_encryption = DiskEncryption { is_encrypted: identity.disk_keys.current.is_some(), ..Default::default() };
-    let member = Arc::new(Member {
+    let state = Arc::new(MemberState {
         identity,
         node,
         vault,
         keyring,
         tls,
         iam,
-        peer_clusters,
         clock,
-        jobs: Arc::default(),
-        rates: Arc::new(services::rates(config.region(), rate_uses.clone())),
-        rate_uses,
-        recent_calls: Arc::default(),
-        key_counts: Mutex::default(),
-        rotating: tokio::sync::Mutex::new(()),
         engine,
         fatal,
         audit,
-        disk_encryption: Mutex::new(disk_encryption),
         own_identity,
         seal,
         seals: Mutex::new(config.seal.clone()),
         data_dir: config.data_dir.clone(),
         member_keys,
         saving: Arc::default(),
-        further_regions: tokio::sync::Mutex::default(),
-        status: Arc::default(),
         stages: Stages::default(),
         problems: Problems::default(),
-        all_evicted,
-        table_comparison: Mutex::default(),
-        digest_slots: tokio::sync::Semaphore::new(crate::base::limits::DIGESTS_FOR_PEERS_MAX),
         has_backup_schedule: AtomicBool::new(config.backup.is_some()),
         draining: AtomicBool::new(false),
         recovery: Arc::default(),
         removal_reported: AtomicBool::new(false),
         superseded: std::sync::OnceLock::new(),
         succession: tokio::sync::SetOnce::new(),
-        fencing: tokio::sync::Mutex::new(()),
-        changing_membership: tokio::sync::Mutex::new(()),
-        restart: CancellationToken::new(),
         missing_backups: Mutex::default(),
         stop: CancellationToken::new(),
         tasks: TaskTracker::new(),
         probe_failure: Mutex::new(Some(raft::ProbeError::NoLeader)),
         peer_port_failure: Arc::default(),
+        machine: services::machine,
+    });
+    let member = Arc::new(Member {
+        state,
+        peer_clusters,
+        jobs: Arc::default(),
+        rates: Arc::new(services::rates(config.region(), rate_uses.clone())),
+        rate_uses,
+        recent_calls: Arc::default(),
+        key_counts: Mutex::default(),
+        rotating: tokio::sync::Mutex::new(()),
+        disk_encryption: Mutex::new(disk_encryption),
+        further_regions: tokio::sync::Mutex::default(),
+        status: Arc::default(),
+        all_evicted,
+        table_comparison: Mutex::default(),
+        digest_slots: tokio::sync::Semaphore::new(crate::base::limits::DIGESTS_FOR_PEERS_MAX),
+        fencing: tokio::sync::Mutex::new(()),
+        changing_membership: tokio::sync::Mutex::new(()),
+        restart: CancellationToken::new(),
         threads,
     });
 

@@ -6,10 +6,10 @@ use crate::base::messages::v1::restore_resources_request::Resource;
 use crate::base::messages::v1::{RestoreResourcesRequest, RestoreResourcesResponse, RestoredResource};
 use crate::state::member::Member;
 use crate::tasks::cluster::membership::feature_level;
-use crate::tasks::disaster_recovery::backup;
 use crate::tasks::hosting::services;
 use access::{Authority, SoftPolicies};
 use audit_record::Recorder;
+use node_backup::inheritance;
 use operation::{Handlers, Host, Service as _};
 use recovery::Past;
 use recovery::restore::{self, RestoreContext, RestoreLog, Wanted};
@@ -36,7 +36,15 @@ impl BothServices {
             account: account.clone(),
             now: member.clock.now(),
         };
-        RestoreContext { host: member, account, region, past: &self.past, then: &self.then, now: &self.now, log }
+        RestoreContext {
+            host: &*member.state,
+            account,
+            region,
+            past: &self.past,
+            then: &self.then,
+            now: &self.now,
+            log,
+        }
     }
 }
 
@@ -67,11 +75,11 @@ impl Supervisor {
             let inherited = recovery::inherited_backups::all(&member.node.local());
             let may_lack_key = request.at.is_some() && inherited.iter().any(|backup| backup.key_sealed.is_empty());
             if names_seal || may_lack_key {
-                member.inherit_backups(&config, &opener).await?;
+                inheritance::inherit_backups(member, &config, &opener).await?;
             }
-            backup::open_past(member, &config, request.at).await?
+            node_backup::open_past(member, &config, request.at).await?
         } else {
-            backup::open_file(member, &config, &opener, request.file.as_ref()).await?
+            node_backup::open_file(member, &config, &opener, request.file.as_ref()).await?
         };
 
         // A deleted value needs the newest level. The backup is chosen first, because a later one may lack that value.
@@ -93,7 +101,8 @@ impl Supervisor {
             return Err(NodeError::Refused("--from-region needs --key, and a Region such as eu-west-1".to_owned()));
         };
         let outcome =
-            restore::request_key(member, &*self.client_port.other_regions(), &source_region, account, &name).await;
+            restore::request_key(&*member.state, &*self.client_port.other_regions(), &source_region, account, &name)
+                .await;
         let outcome = outcome?.to_owned();
         let resources = vec![RestoredResource { kind: "key".to_owned(), name, outcome, ..RestoredResource::default() }];
         Ok(RestoreResourcesResponse { saved_at: self.clock.now().as_millis(), resources, ..Default::default() })

@@ -2,12 +2,12 @@
 
 use super::Supervisor;
 use super::start_failure::StartFailure;
-use crate::base::config::SealConfig;
-use crate::base::limits;
 use crate::base::messages::v1::{GiveShareResponse, ListSealsResponse, MigrateSealsResponse};
-use crate::state::keys::seal::{self, FileOpener};
 use crate::state::member::Member;
 use crate::{Config, NodeError};
+use node_backup::shares_mac;
+use node_config::SealConfig;
+use node_keys::seal::{self, FileOpener};
 use std::path::Path;
 
 impl Supervisor {
@@ -26,14 +26,14 @@ impl Supervisor {
 
         if let Some(member) = self.member() {
             self.forget_shares_later();
-            response.kept_seconds = limits::GIVEN_SHARES_LIFETIME.as_secs();
+            response.kept_seconds = node_keys::limits::GIVEN_SHARES_LIFETIME.as_secs();
 
-            let keys = member.given_mac_keys(&self.shares);
-            if let Err(cause) = member.store_mac_keys(&keys).await {
+            let keys = shares_mac::given_mac_keys(member, &self.shares);
+            if let Err(cause) = shares_mac::store_mac_keys(member, &keys).await {
                 response.warnings.push(format!(
                     "failed to store the MAC key of the shares: {cause}. The node retries until it stops: see lockstep operator seal status"
                 ));
-                member.store_mac_keys_later(keys);
+                shares_mac::store_mac_keys_later(&member.state, keys);
             }
         } else if matches!(self.start_failure(), Some(StartFailure::Sealed(_))) {
             self.start_again().await?;
@@ -58,13 +58,13 @@ impl Supervisor {
             }
         }
 
-        let warnings = member.iter().flat_map(|member| [member.missing_mac(), member.self_seal_warning()]);
+        let warnings = member.iter().flat_map(|member| [shares_mac::missing_mac(member), member.self_seal_warning()]);
         ListSealsResponse {
             seals: standing,
             is_open: member.is_some(),
             reason: self.start_failure().map(|failure| failure.reason()).unwrap_or_default(),
             warnings: warnings.flatten().collect(),
-            lacks_required_mac: member.is_some_and(|member| member.missing_required_mac().is_some()),
+            lacks_required_mac: member.is_some_and(|member| shares_mac::missing_required_mac(member).is_some()),
         }
     }
 
@@ -73,7 +73,7 @@ impl Supervisor {
         let config = Config::load(path).map_err(|cause| NodeError::Refused(cause.to_string()))?;
         // The migration rejects the file of another node.
         if config.data_dir == member.data_dir {
-            member.prepare_mac_keys(&config.seal, &self.shares).await?;
+            shares_mac::prepare_mac_keys(member, &config.seal, &self.shares).await?;
         }
         member.migrate_seals(path).await
     }
@@ -82,7 +82,7 @@ impl Supervisor {
     pub(super) fn file_opener(&self) -> FileOpener<'_> {
         let config = self.config();
         let opener = match self.member() {
-            Some(member) => member.file_opener(),
+            Some(member) => shares_mac::file_opener(member),
             None => FileOpener::new(&config.seal, &config.data_dir),
         };
         opener.with_shares(&self.shares)
@@ -109,9 +109,9 @@ impl Supervisor {
     fn forget_shares_later(&self) {
         let this = self.me.clone();
         tokio::spawn(self.stop.clone().run_until_cancelled_owned(async move {
-            tokio::time::sleep(limits::GIVEN_SHARES_LIFETIME).await;
+            tokio::time::sleep(node_keys::limits::GIVEN_SHARES_LIFETIME).await;
             if let Some(this) = this.upgrade() {
-                this.shares.forget_older_than(limits::GIVEN_SHARES_LIFETIME);
+                this.shares.forget_older_than(node_keys::limits::GIVEN_SHARES_LIFETIME);
             }
         }));
     }

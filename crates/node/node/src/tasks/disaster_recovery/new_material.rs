@@ -1,33 +1,26 @@
 //! Narrows the time in which key material exists at one site only. Replication to the standby is asynchronous, but a lost key costs
 //! everything that it has encrypted. So the first use of new material waits for a connected standby, and the rest is reported.
 
+use crate::base::limits;
 use crate::base::messages::v1::{AwaitStandbyRequest, ConfirmMaterials, MaterialCounts};
-use crate::base::problems::Problem;
-use crate::base::{limits, pace};
 use crate::state::member::Member;
-use crate::state::peers::records::{self, command};
-use crate::state::peers::roles;
+use node_base::pace;
+use node_base::problems::Problem;
+use node_records::materials::{counts, row};
+use node_records::records::{self, command};
+use node_records::roles;
 use state_machine::{
-    Applied, Command, Key, Outcome, Proposal, Refusal, Replica, Table, Timestamp, Unavailable, View, Write, Writes,
-    feature_level, get_message,
+    Applied, Command, Outcome, Proposal, Refusal, Replica, Table, Timestamp, Unavailable, View, Write, Writes,
+    feature_level,
 };
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 use tokio::time::{sleep, timeout};
 
-/// How much material was added, and how much of it the standby site has.
-pub(crate) fn counts(view: &(impl View + ?Sized)) -> MaterialCounts {
-    get_message(view, row().as_bytes()).unwrap_or_default()
-}
-
 /// The number of materials that the standby site is not known to have. 0 without such a site.
 pub(crate) fn at_one_site(view: &(impl View + ?Sized)) -> u64 {
     let MaterialCounts { added, at_standby } = counts(view);
     if added > at_standby && roles::standby(&records::nodes(view)).next().is_some() { added - at_standby } else { 0 }
-}
-
-fn row() -> Key {
-    Key::cluster(Table::Settings).text("materials")
 }
 
 /// Counts the new material in the writes of any command.
@@ -63,7 +56,7 @@ pub(crate) async fn watch(member: Arc<Member>) {
     let mut added_one_round_ago = 0;
     let mut added_two_rounds_ago = 0;
     loop {
-        pace::sleep(limits::IDLE_INTERVAL).await;
+        pace::sleep(node_base::limits::IDLE_INTERVAL).await;
         let MaterialCounts { added, at_standby } = counts(&member.node.local());
         let lacking = at_one_site(&member.node.local());
         let is_lagging = lacking > 0 && at_standby < added_two_rounds_ago;

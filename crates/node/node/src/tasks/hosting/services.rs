@@ -1,26 +1,19 @@
 //! The list of services, and how they start. A new service is a row of [`SERVICES`] and a line of [`start`].
 
-use crate::base::config::{LiveConfig, SealConfig};
 use crate::state::member::Member;
 use crate::state::peer_clusters::standing;
 use crate::state::recent_calls::CallCounter;
 use crate::tasks::certificates::acme::{self as acme_site, AcmeSite, ChallengeNetwork};
 use crate::tasks::certificates::domain_approval_page::{self, ApprovalSite};
 use crate::tasks::certificates::revocation_port::RevocationSite;
-use crate::tasks::delivery::buckets::LiveBuckets;
 use crate::tasks::delivery::event_targets::ConfiguredTargets;
 use crate::tasks::delivery::rotation_functions::ConfiguredFunctions;
 use crate::tasks::delivery::sns_endpoints::{self, ConfiguredEndpoints, NotificationSite};
 use crate::tasks::disaster_recovery::new_material;
-use crate::tasks::hosting::access_grants;
-use crate::tasks::hosting::access_history::Searched;
-use crate::tasks::hosting::access_review::Reviewed;
-use crate::tasks::hosting::import_values;
 use crate::tasks::hosting::isolation_gate::IsolationGate;
-use crate::tasks::hosting::own_access;
 use crate::tasks::hosting::public_parameters::ConfiguredCatalogue;
 use crate::tasks::hosting::stack_runtime::{LateGateway, StackRuntime};
-use crate::tasks::security::audit_upkeep::search::Records;
+use crate::tasks::hosting::tool_runtime::ToolRuntime;
 use crate::{Config, SystemClock};
 use access::{NamedRate, Rates};
 use acm::{Acm, AcmeBackend, Issuer, Mailer, PublicCertificates};
@@ -35,6 +28,9 @@ use gateway::Services;
 use iam::Iam;
 use keystore::Stores;
 use kms::Kms;
+use node_audit::search::Records;
+use node_buckets::LiveBuckets;
+use node_config::{LiveConfig, SealConfig};
 use operation::watch::Source;
 use operation::{Declared, Handlers, Host, Jobs, Meter, Regions, Running, Service as _, Transactions};
 use ram::Ram;
@@ -48,6 +44,7 @@ use state_machine::{Machine, Region, Replica};
 use std::sync::Arc;
 use tagging::Tagging;
 use tokio::sync::Notify;
+use tool_operations::{Reviewed, Runtime, job_handlers, review_handlers};
 use values::Values;
 
 #[cfg(test)]
@@ -159,7 +156,6 @@ pub(crate) struct Served {
     /// All operations but those of `iam`.
     handlers: Handlers,
     reviewed: Reviewed,
-    searched: Searched,
     acme: AcmeSite,
     approvals: ApprovalSite,
     notifications: NotificationSite,
@@ -169,7 +165,7 @@ pub(crate) struct Served {
     pub(crate) sources: Vec<Arc<dyn Source>>,
     meter: Arc<dyn Meter>,
     anchors: Arc<RolesAnywhere>,
-    /// For [`crate::base::config::Listen::revocation`].
+    /// For [`node_config::Listen::revocation`].
     pub(crate) revocation: Arc<RevocationSite>,
     /// For the delivery of trails.
     pub(crate) cloudtrail: Arc<CloudTrail>,
@@ -227,8 +223,16 @@ pub(crate) fn start(
     let reloadable = live.clone();
     let acmpca = acmpca.with_retention_days(move || reloadable.get().limits.expired_certificate_days);
     let acmpca = Arc::new(acmpca.with_meter(cloudwatch.clone()));
-    let reviewed = Reviewed { host: host.clone(), kms: kms.clone(), secrets: secrets.clone(), ssm: ssm.clone() };
-    let searched = Searched { services: reviewed.clone(), records: Records::of(member), rates: member.rates.clone() };
+    let tool_runtime: Arc<dyn Runtime> = Arc::new(ToolRuntime::new(gateway.clone(), member.clock.clone()));
+    let reviewed = Reviewed {
+        host: host.clone(),
+        kms: kms.clone(),
+        secrets: secrets.clone(),
+        ssm: ssm.clone(),
+        trails: Arc::new(Records::of(member)),
+        rates: member.rates.clone(),
+        runtime: tool_runtime.clone(),
+    };
     let ram = Arc::new(Ram::new(host.clone(), kms.clone(), ssm.clone(), acmpca.clone()));
 
     let network = ChallengeNetwork::new(&config.acme, config.seal == SealConfig::Dev);
@@ -242,8 +246,6 @@ pub(crate) fn start(
     let targets = gate.wrap(Arc::new(ConfiguredTargets::new(host.clone(), live.clone(), functions, sns.clone())));
     let events = Arc::new(EventBridge::new(host.clone(), regions, targets, Records::of(member)));
 
-    let access_jobs = access_grants::handlers(gateway.clone(), member.clock.clone());
-    let imports = import_values::handlers(gateway.clone(), member.clock.clone());
     let anchors = Arc::new(RolesAnywhere::new(host.clone(), acmpca.clone()));
     let stacks =
         Arc::new(CloudFormation::new(host.clone(), Arc::new(StackRuntime::new(member, config.region(), gateway))));
@@ -254,8 +256,7 @@ pub(crate) fn start(
     let running = running.with(&acmpca).with(&acm).with(&cloudtrail).with(&events).with(&sns).with(&cloudwatch);
     let Running { mut names, mut handlers, mut jobs } = running.with(&anchors).with(&stacks).with(&tagging);
     handlers.extend(values.handlers());
-    handlers.extend(imports);
-    handlers.extend(access_jobs);
+    handlers.extend(job_handlers(&tool_runtime));
     // IAM already runs as a part of the member.
     names.insert(0, Iam::NAME);
     member.iam.jobs(&mut jobs);
@@ -270,7 +271,6 @@ pub(crate) fn start(
         Served {
             handlers,
             reviewed,
-            searched,
             acme,
             approvals,
             notifications,
@@ -289,8 +289,7 @@ pub(crate) fn start(
 pub(crate) fn served(region: Region, replica: Arc<dyn Replica>, served: Served, home: &Arc<Iam>) -> Services {
     let services = Services::new(region, replica, home.host().replica.clone(), home.identities().clone());
     let services = services.with(served.handlers).with(home.handlers()).metered(served.meter).trusting(served.anchors);
-    let services = services.with(own_access::handlers(served.reviewed.clone(), home.clone()));
-    let services = services.with(served.reviewed.handlers(home.clone())).with(served.searched.handlers(home.clone()));
+    let services = services.with(review_handlers(served.reviewed, home));
     let services = services.with_site(acme_site::PATH, Arc::new(served.acme));
     let services = services.with_site(domain_approval_page::PATH, Arc::new(served.approvals));
     services.with_site(sns_endpoints::PATH, Arc::new(served.notifications))

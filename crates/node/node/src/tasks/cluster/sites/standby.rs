@@ -1,14 +1,14 @@
 //! Finds out whether the standby site could continue the cluster. A drill and a promotion run the same checks.
 
-use crate::base::config::SealConfig;
 use crate::base::limits;
 use crate::base::messages::v1::{DescribeStandbyRequest, NodeRecord, PromotionPlan, StandbyNode};
-use crate::state::keys::{keyring, seal};
 use crate::state::member::Member;
-use crate::state::peers::dial::is_reachable;
-use crate::state::peers::{records, roles};
 use crate::{DataDirectory, NodeError};
 use futures::future::join_all;
+use node_config::SealConfig;
+use node_keys::{keyring, seal};
+use node_peers::dial::is_reachable;
+use node_records::{records, roles};
 use raft::{DiskSpace, LogEnd, PeerName};
 use recovery::backup_catalogue;
 use rustls::ClientConfig;
@@ -67,7 +67,8 @@ impl Member {
     async fn seal_failure(&self) -> String {
         let seals = self.seals();
         let stanzas = self.seal.stanzas();
-        let Ok(mut standing) = timeout(limits::CONNECT_TIMEOUT, seal::standing(&seals, &self.data_dir, &stanzas)).await
+        let Ok(mut standing) =
+            timeout(node_peers::limits::CONNECT_TIMEOUT, seal::standing(&seals, &self.data_dir, &stanzas)).await
         else {
             return "no response in time".to_owned();
         };
@@ -144,25 +145,23 @@ impl Member {
     /// Plans a promotion without running it. Hazards count as obstacles, and nodes that are not ready as warnings.
     pub(crate) async fn drill_site(&self) -> Result<PromotionPlan, NodeError> {
         let mut plan = self.plan().await?;
-        plan.obstacles.extend(plan.nodes.iter().flat_map(StandbyNode::hazards));
+        plan.obstacles.extend(plan.nodes.iter().flat_map(hazards));
         let unready = plan.nodes.iter().filter(|node| !node.ready);
         plan.warnings.extend(unready.map(|node| format!("{} is not ready, and may lack changes", node.name)));
         Ok(plan)
     }
 }
 
-impl StandbyNode {
-    /// What endangers the data once its site is the only one. That fails a drill, but must not stop a promotion.
-    pub(super) fn hazards(&self) -> Vec<String> {
-        let mut hazards = Vec::new();
-        if !self.seal_failure.is_empty() {
-            hazards.push(format!("{}: its seal would not open it after a restart: {}", self.name, self.seal_failure));
-        }
-        if self.lacks_backup {
-            hazards.push(format!("{}: it has no [backup] in its configuration, so backups would end", self.name));
-        }
-        hazards
+/// What endangers the data once its site is the only one. That fails a drill, but must not stop a promotion.
+pub(super) fn hazards(node: &StandbyNode) -> Vec<String> {
+    let mut hazards = Vec::new();
+    if !node.seal_failure.is_empty() {
+        hazards.push(format!("{}: its seal would not open it after a restart: {}", node.name, node.seal_failure));
     }
+    if node.lacks_backup {
+        hazards.push(format!("{}: it has no [backup] in its configuration, so backups would end", node.name));
+    }
+    hazards
 }
 
 /// Extends the warning of a standby node that has not copied all audit trails yet.

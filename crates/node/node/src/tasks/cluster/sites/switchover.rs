@@ -1,11 +1,12 @@
 //! Planned changes of who votes. A command changes the table of nodes, and the reconciler makes the membership follow.
 
+use super::standby;
 use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::{NodeRecord, PromoteNode, SwitchOverResponse, SwitchSite};
 use crate::state::member::Member;
-use crate::state::peers::records::{self, command, node_key, refusal};
-use crate::state::peers::roles;
+use node_records::records::{self, command, node_key, refusal};
+use node_records::roles;
 use state_machine::{Applied, Command, NodeId, Refusal, Replica as _, Timestamp, View, Writes};
 use std::collections::BTreeSet;
 use tokio::time::timeout;
@@ -114,7 +115,7 @@ impl Member {
         }
 
         for node in responses {
-            warnings.extend(node.hazards());
+            warnings.extend(standby::hazards(&node));
             obstacles.extend(node.obstacles.iter().map(|obstacle| format!("{}: {obstacle}", node.name)));
             if !node.ready {
                 obstacles.push(format!("{}: it is not ready", node.name));
@@ -152,7 +153,7 @@ fn has_switched_to(status: &raft::Status, voter_ids: &BTreeSet<u64>) -> bool {
 mod tests {
     use super::*;
     use crate::base::messages::v1::{AdmitNode, MakeToken, RemoveNode};
-    use crate::tasks::cluster::membership::admission::testing::admitted;
+    use node_records::admission::testing::admitted;
     use state_machine::testing::Tables;
 
     fn apply<C: Command>(tables: &mut Tables, command: C) -> Result<(), u32> {

@@ -1,6 +1,5 @@
 //! Changes the record of an account, and finds out which other Regions have the change.
 
-use super::credentials::rejected;
 use crate::NodeError;
 use crate::base::messages::v1::{AccountStateResponse, IdentityRegion};
 use crate::state::member::Member;
@@ -8,6 +7,7 @@ use crate::state::peer_clusters::heartbeat::Heard;
 use crate::tasks::cluster::membership::feature_level::wait_for_raises;
 use crate::tasks::identities::other_regions;
 use iam::{IamError, MirrorAccountCommand, ResumeAccountCommand, SuspendAccountCommand};
+use node_state::credentials::rejected;
 use operation::ServiceError as _;
 use state_machine::account::{self, AccountRecord};
 use state_machine::feature_level::{self, ACCOUNT_STATES};

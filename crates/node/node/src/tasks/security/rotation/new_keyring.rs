@@ -7,12 +7,13 @@
 use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::TakeKeyringRequest;
-use crate::state::keys::keyring;
 use crate::state::member::Member;
-use crate::state::peers::dial::dial;
-use crate::state::peers::{records, roles};
 use crypto::{Expected, KeyringStatus};
 use membership::keyring::{CommitError, Distribution};
+use node_keys::keyring;
+use node_peers::dial::dial;
+use node_records::{records, roles};
+use node_state::MemberState;
 use raft::PeerName;
 use state_machine::cluster::{self, AnnounceKeyring, AnnouncedKeyring, CommitKeyring};
 use state_machine::{Command, NodeId, Replica as _, RequestId};
@@ -39,7 +40,7 @@ impl Member {
                             `lockstep status`, and try again";
                 return Err(NodeError::Refused(text.to_owned()));
             }
-            sleep(limits::RECONCILE_INTERVAL).await;
+            sleep(node_base::limits::RECONCILE_INTERVAL).await;
         }
     }
 
@@ -74,7 +75,7 @@ impl Member {
         while self.announced_keyring().await?.is_some_and(|rival| rival.version == previous + 1)
             && Instant::now() < deadline
         {
-            sleep(limits::RECONCILE_INTERVAL).await;
+            sleep(node_base::limits::RECONCILE_INTERVAL).await;
         }
         Ok(None)
     }
@@ -193,7 +194,7 @@ impl Member {
 
 /// Stores the next version of the keyring on behalf of the peer that made it, if the log announces that version.
 pub(crate) async fn take(member: &Member, from: &PeerName, next: KeyringStatus) -> Result<(), NodeError> {
-    let Member { keyring, node, .. } = member;
+    let MemberState { keyring, node, .. } = &*member.state;
     let (peer, committed, announced) = {
         // This node may not have applied the announcement yet.
         let view = node.read().await.map_err(state_machine::ProposeError::from)?;

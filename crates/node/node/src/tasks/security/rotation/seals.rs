@@ -4,17 +4,17 @@
 //! 1. The new seals wrap the present root key, too. All files are written with these stanzas.
 //! 2. The new seals wrap another root key. All files are written under it. The previous seals decrypt none of them.
 
-use crate::base::config::{SealConfig, Seals};
 use crate::base::limits;
 use crate::base::messages::v1::{MigrateSealsResponse, SealStanding};
-use crate::base::problems::Problem;
-use crate::state::keys::identity::Identity;
-use crate::state::keys::seal::{self, ticket};
 use crate::state::member::Member;
-use crate::state::peers::records;
-use crate::state::root_keys;
 use crate::{Config, DataDirectory, NodeError};
 use crypto::{KeyringStatus, RootKey, Stanza};
+use node_backup::shares_mac;
+use node_base::problems::Problem;
+use node_config::{SealConfig, Seals};
+use node_keys::identity::Identity;
+use node_keys::seal::{self, ticket};
+use node_records::{records, root_keys};
 use state_machine::Replica as _;
 use std::path::Path;
 use std::sync::{Arc, PoisonError};
@@ -25,11 +25,6 @@ const SEALS_ITSELF: &str =
     "the key of the seal kms is in this cluster, which cannot unseal itself after a full stop: add another seal";
 
 impl Member {
-    /// The seals that unseal this node.
-    pub(crate) fn seals(&self) -> Seals {
-        self.seals.lock().unwrap_or_else(PoisonError::into_inner).clone()
-    }
-
     /// Seals this node's secrets with the seals of a configuration file.
     ///
     /// # Errors
@@ -41,7 +36,7 @@ impl Member {
             return Err(NodeError::Refused(text));
         }
         seal::reject_dev_seal(&config, self.identity.dev)?;
-        if let Some(file) = crate::state::succession::kept_files(&self.data_dir).pop() {
+        if let Some(file) = node_state::succession::kept_files(&self.data_dir).pop() {
             let text = format!("only the present seals open {}. First: lockstep operator lost-writes", file.display());
             return Err(NodeError::Refused(text));
         }
@@ -153,7 +148,7 @@ pub(crate) async fn check(member: Arc<Member>) {
                 tried.retain(|seal| seal.kind != SealConfig::Peers.kind());
             }
             let broken = tried.into_iter().find(|seal| !seal.opens).map(describe_broken_seal);
-            member.problems.set(Problem::Seal, broken.or_else(|| member.missing_required_mac()));
+            member.problems.set(Problem::Seal, broken.or_else(|| shares_mac::missing_required_mac(&member)));
         }
     };
     member.stopping().run_until_cancelled(rounds).await;
@@ -199,7 +194,7 @@ pub(crate) async fn keep_ticket(member: Arc<Member>) {
             }
             last_failure = failure;
         }
-        if !trigger.next(limits::RECONCILE_INTERVAL, limits::IDLE_INTERVAL).await {
+        if !trigger.next(node_base::limits::RECONCILE_INTERVAL, node_base::limits::IDLE_INTERVAL).await {
             return;
         }
     }
