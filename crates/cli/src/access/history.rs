@@ -8,8 +8,8 @@ use crate::progress;
 use access_grants::{search_history, warn_if_empty};
 use access_history::{History, Row};
 use anyhow::{Result, ensure};
+use api::CallError;
 use serde_json::json;
-use transfer::CallError;
 
 pub(super) async fn run(arguments: &AccessHistory) -> Result<()> {
     let person = &arguments.person;

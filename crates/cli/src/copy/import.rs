@@ -8,11 +8,12 @@ use crate::args::Import;
 use crate::output::{complain, note, print};
 use crate::progress;
 use anyhow::{Context as _, Result};
+use api::Api;
 use std::collections::BTreeSet;
 use std::process::ExitCode;
 use transfer::plan::{Differences, Home};
 use transfer::route::{Route, list};
-use transfer::{Api, Destination, Kind, Note};
+use transfer::{Destination, Kind, Note};
 
 /// Exit code of a dry run that finds differences.
 pub const DIFFERENT: u8 = 3;

@@ -2,10 +2,11 @@
 
 use super::state::State;
 use crate::output::note;
+use api::Api;
 use std::collections::BTreeSet;
 use transfer::plan::{Conflict, Plan};
 use transfer::route::Obstacle;
-use transfer::{AfterFailure, Api, Destination, Failure, Note, Outcome, Records, Size, organization};
+use transfer::{AfterFailure, Destination, Failure, Note, Outcome, Records, Size, organization};
 
 /// How many values are read before their plans are collected.
 pub const VALUES_PER_ROUND: usize = 100;

@@ -24,7 +24,6 @@ pub mod route;
 pub mod update;
 pub mod variable;
 
-pub use api::{Api, CallError, Condition, Request};
 pub use error::{Error, ReadError, abridged};
 pub use execute::{AfterFailure, Destination, Failure, Outcome, Report, Size};
 pub use note::{Fate, GuardName, Note};

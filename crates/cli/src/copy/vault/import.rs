@@ -9,13 +9,14 @@ use crate::args::Import;
 use crate::copy::writer::{Sent, VALUES_PER_ROUND, Writer, explain};
 use crate::{progress, server};
 use anyhow::{Context as _, Result, anyhow, ensure};
+use api::{Api, CallError};
 use outbound::HttpError;
 use std::collections::HashMap;
 use std::process::ExitCode;
 use transfer::plan::{Home, Mode, Plan};
 use transfer::resource::Resource;
 use transfer::route::{FromVault, Obstacle, from_vault};
-use transfer::{Api, CallError, Kind, Note, Outcome};
+use transfer::{Kind, Note, Outcome};
 
 struct Importer<'a> {
     arguments: &'a Import,

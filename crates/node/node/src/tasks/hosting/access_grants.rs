@@ -9,6 +9,7 @@ use access_grants::{
     Access, Account, AttachedGrant, Finding, Grant, GrantPlan, Grantee, Offboarding, Permission, Reader, Recognized,
     Revocation, Scope, Subject, ask_other_regions, list_grants, offboard, search_history, warn_if_empty,
 };
+use api::CallError;
 use fair_share::Pool;
 use operation::{Call, Fault, FaultKind, Handlers, Operations as _};
 use proto::access_review::v1::{
@@ -21,7 +22,6 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 use tokio::runtime::Handle;
 use tokio::time::Instant;
-use transfer::CallError;
 
 /// Bearer tokens cannot call these operations, so none has to be checked for these services.
 const CALLED_SERVICES: &[&str] = &["cloudtrail", "iam", "kms", "lockstep", "sts"];
