@@ -2,6 +2,7 @@
 //! line of a file.
 
 mod edges;
+mod families;
 mod layers;
 mod pages;
 mod points;
