@@ -35,10 +35,10 @@ pub fn encode<M: Model>(message: &M) -> Value {
 
 /// Reads the response of an operation. The server may be AWS or a newer node, so no constraint of the model applies, and unknown
 /// members are ignored. An unknown value of an enumeration is a negative number, for which the getter returns `Unspecified`.
-/// An absent member is `None`, but an absent list is an empty one.
+/// An absent member is `None`, and an absent list is empty.
 ///
 /// # Errors
-/// [`CallError::NoAnswer`] if a member has the wrong type. It quotes nothing from the response.
+/// [`CallError::NoAnswer`] if a member has the wrong type, or if a listing lacks its list. It quotes nothing from the response.
 pub fn decode<R: Operation>(response: &Value) -> Result<R::Output, CallError> {
     let protobuf = to_protobuf(R::NAME, R::Output::MODEL, response)?;
     Ok(from_protobuf(&protobuf))
@@ -62,11 +62,21 @@ fn to_protobuf(operation: &str, model: &'static Message, response: &Value) -> Re
         return Ok(Vec::new());
     }
 
+    let invalid = |cause: String| CallError::NoAnswer(format!("failed to decode the response of {operation}: {cause}"));
     let json = serde_json::to_vec(response).expect("a Vec takes every byte");
-    match proto::walk::read_json(model, &json) {
-        Ok((protobuf, _notes)) => Ok(protobuf),
-        Err(cause) => Err(CallError::NoAnswer(format!("failed to decode the response of {operation}: {cause}"))),
+    let (protobuf, _notes) = proto::walk::read_json(model, &json).map_err(|cause| invalid(cause.to_string()))?;
+    match missing_list(model, response) {
+        Some(name) => Err(invalid(format!("it has no {name}"))),
+        None => Ok(protobuf),
     }
+}
+
+/// Servers send the lists of a listing even if they are empty, so a response without any of them does not say "nothing". One list is
+/// enough, because an older node may not know the others.
+fn missing_list(model: &Message, response: &Value) -> Option<&'static str> {
+    let mut lists = model.members.iter().filter(|member| member.is_written_empty).map(|member| member.name);
+    let first = lists.clone().next()?;
+    lists.all(|name| response[name].is_null()).then_some(first)
 }
 
 fn from_protobuf<M: Model>(protobuf: &[u8]) -> M {

@@ -93,6 +93,16 @@ fn decode_rejects_a_wrong_type_without_quoting_it() {
 }
 
 #[test]
+fn a_listing_without_its_list_is_an_error() {
+    for response in [json!({}), json!({"grants": []}), json!({"Grants": null, "Truncated": false})] {
+        let error = decode::<kms::ListGrantsRequest>(&response).unwrap_err();
+        assert_eq!(error.to_string(), "failed to decode the response of ListGrants: it has no Grants");
+    }
+    assert!(decode::<kms::ListGrantsRequest>(&json!({"Grants": []})).is_ok());
+    assert!(decode::<ssm::GetParametersRequest>(&json!({"Parameters": []})).is_ok());
+}
+
+#[test]
 fn decode_needs_a_query_result_only_if_the_operation_has_members() {
     assert!(decode::<iam::DeleteUserRequest>(&Value::Null).is_ok());
     assert!(decode::<iam::ListUsersRequest>(&Value::Null).is_err());
@@ -100,7 +110,7 @@ fn decode_needs_a_query_result_only_if_the_operation_has_members() {
 
 #[test]
 fn pages_follow_the_token_of_each_service() {
-    let server = Mock::new([Ok(json!({"NextMarker": "m"})), Ok(json!({"Keys": [{}], "NextMarker": ""}))]);
+    let server = Mock::new([Ok(json!({"Keys": [], "NextMarker": "m"})), Ok(json!({"Keys": [{}], "NextMarker": ""}))]);
     let keys = run(pages(&server, kms::ListKeysRequest::default()).all(|page| page.keys));
     assert_eq!(keys.unwrap().len(), 1);
     assert_eq!(server.log(), ["kms ListKeys {}", r#"kms ListKeys {"Marker":"m"}"#]);
@@ -113,14 +123,15 @@ fn pages_follow_the_token_of_each_service() {
 
 #[test]
 fn a_list_without_an_end_is_an_error() {
-    let server = Mock::new(vec![Ok(json!({"NextMarker": "m"})); 20_000]);
+    let server = Mock::new(vec![Ok(json!({"Keys": [], "NextMarker": "m"})); 20_000]);
     let keys = run(pages(&server, kms::ListKeysRequest::default()).all(|page| page.keys));
     assert_eq!(keys.unwrap_err().to_string(), "ListKeys has not returned its last page");
 }
 
 #[test]
 fn a_failed_page_is_requested_again() {
-    let server = Mock::new([Ok(json!({"NextToken": "t"})), Ok(json!({"Parameters": 1})), Ok(json!({}))]);
+    let server =
+        Mock::new([Ok(json!({"Parameters": [], "NextToken": "t"})), Ok(json!({})), Ok(json!({"Parameters": []}))]);
     let mut pages = pages(&server, ssm::DescribeParametersRequest::default());
 
     assert!(run(pages.next()).is_ok());
@@ -132,9 +143,9 @@ fn a_failed_page_is_requested_again() {
 
 #[test]
 fn audit_loss_is_that_of_the_latest_page() {
-    let mut first = json!({"NextToken": "t"});
+    let mut first = json!({"Events": [], "NextToken": "t"});
     audit_loss::attach(&mut first, "a hole");
-    let server = Mock::new([Ok(first), Ok(json!({}))]);
+    let server = Mock::new([Ok(first), Ok(json!({"Events": []}))]);
     let mut pages = pages(&server, LookupEventsRequest::default());
 
     run(pages.next()).unwrap();
