@@ -2,7 +2,6 @@
 //!
 //! The log is read by Watch, which needs the permission for GetParametersByPath.
 
-use anyhow::{Context as _, Result, anyhow};
 use client::Client;
 use proto::watch::v1::ParameterChange;
 use std::time::Duration;
@@ -18,9 +17,9 @@ const SEARCH_TIMEOUT: Duration = Duration::from_secs(20);
 ///
 /// # Errors
 /// If the caller may not watch the path, or no node serves the stream.
-pub(super) async fn find_after(client: &Client, path: &str, time_ms: i64) -> Result<Option<String>> {
-    let searched = tokio::time::timeout(SEARCH_TIMEOUT, search(client, path, time_ms)).await.context("timed out")?;
-    searched.map_err(|status| anyhow!("{}", status.message()))
+pub(super) async fn find_after(client: &Client, path: &str, time_ms: i64) -> Result<Option<String>, Status> {
+    let searched = tokio::time::timeout(SEARCH_TIMEOUT, search(client, path, time_ms)).await;
+    searched.unwrap_or_else(|_| Err(Status::deadline_exceeded("timed out")))
 }
 
 async fn search(client: &Client, path: &str, time_ms: i64) -> Result<Option<String>, Status> {

@@ -9,6 +9,7 @@ use crate::server::Server;
 use anyhow::{Result, ensure};
 use client::Client;
 use serde_json::{Value, json};
+use tonic::Code;
 use transfer::folder::{Doubt, Kept, Rollback};
 use transfer::place::Place;
 use transfer::{Kind, abridged};
@@ -68,12 +69,19 @@ pub async fn rollback(arguments: &args::Rollback, folder: &FolderRollback) -> Re
     report.print(options)
 }
 
-/// A rollback does not require the permission to watch its path, so a failed search is only a warning.
 async fn keep_created_after_deletion(client: &Client, path: &str, rollback: &mut Rollback) {
-    match deletions::find_after(client, path, rollback.change.written_at_ms).await {
+    let searched = deletions::find_after(client, path, rollback.change.written_at_ms).await;
+    match searched {
         Ok(Some(name)) => rollback.keep_created(Doubt::LaterDeletion(name)),
         Ok(None) => {}
-        Err(cause) => output::complain(&format!("warning: failed to check for a deletion after this change: {cause}")),
+        // A rollback does not require the permission to watch its path.
+        Err(status) if status.code() == Code::PermissionDenied => {
+            output::complain(&format!(
+                "warning: failed to check for a deletion after this change: {}",
+                status.message()
+            ));
+        }
+        Err(status) => rollback.keep_created(Doubt::SearchFailed(status.message().to_owned())),
     }
 }
 

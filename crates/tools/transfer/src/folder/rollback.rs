@@ -41,6 +41,9 @@ pub enum Doubt {
     /// The parameter with this full name was deleted after the change.
     #[error("{0} was deleted after this change")]
     LaterDeletion(String),
+    /// Nobody knows whether a parameter was deleted after the change, for this reason.
+    #[error("the search for a later deletion failed: {0}")]
+    SearchFailed(String),
 }
 
 /// Why a parameter cannot be rolled back.
