@@ -4,16 +4,20 @@ use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
 
-/// Packages of the workspace with their dependencies, without development dependencies.
-fn edges() -> BTreeMap<String, BTreeSet<String>> {
+/// Returns cargo's description of the workspace.
+pub(crate) fn metadata() -> Value {
     let cargo = std::env::var("CARGO").unwrap_or_else(|_| "cargo".to_owned());
     let output = Command::new(cargo)
         .args(["metadata", "--no-deps", "--offline", "--format-version", "1"])
         .current_dir(tests::checkout())
         .output()
         .expect("cargo runs");
-    let metadata: Value = serde_json::from_slice(&output.stdout).expect("cargo metadata prints JSON");
+    serde_json::from_slice(&output.stdout).expect("cargo metadata prints JSON")
+}
 
+/// Packages of the workspace with their dependencies, without development dependencies.
+fn edges() -> BTreeMap<String, BTreeSet<String>> {
+    let metadata = metadata();
     let name = |value: &Value| value["name"].as_str().expect("a name").to_owned();
     let list = |value: &Value| value.as_array().expect("a list").clone();
     let packages = list(&metadata["packages"]);

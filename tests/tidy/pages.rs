@@ -49,6 +49,22 @@ fn files_that_the_pages_name_exist() {
 }
 
 #[test]
+fn each_guarantee_names_tests_that_exist() {
+    let page = read("ARCHITECTURE.md");
+    let section = page.split("\n## ").find(|section| section.starts_with("Guarantees")).expect("the section");
+    let rows: Vec<&str> = section.lines().filter(|line| line.ends_with("` |")).collect();
+    assert!(rows.len() >= 8, "{rows:?}");
+
+    for row in rows {
+        let (_, guard) = row.trim_end_matches("` |").rsplit_once("| `").expect("a second column");
+        let (test, file) = guard.split_once("` in `").expect("a test and its file");
+        let source = read(file);
+        let mut words = source.split(|c: char| !c.is_alphanumeric() && c != '_');
+        assert!(words.any(|word| word == test), "{file} has no test {test}");
+    }
+}
+
+#[test]
 fn the_index_lists_each_decision_record_by_its_title() {
     let index = read("docs/decisions/README.md");
     let files = std::fs::read_dir(checkout().join("docs/decisions")).expect("the directory of the records");

@@ -1,6 +1,11 @@
 //! The commands of `lockstep` that only call a cluster's API, such as `secret`, `exec` and `login`.
 //!
 //! The crate `lockstep` parses the command line and calls them. This crate depends on no server crate, so it builds without RocksDB.
+//!
+//! # Invariants
+//!
+//! - `check` and `bench` change only resources with a run's id in their name or tag, and record keys and secrets before they create
+//!   them.
 
 mod access;
 pub mod apply;

@@ -5,6 +5,12 @@
 //! `raft` crate implements it for a cluster, and [`testing::Local`] for tables in memory.
 //!
 //! This crate uses no clock, random numbers, disk, network or async runtime, and knows no AWS service.
+//!
+//! # Invariants
+//!
+//! - The effect of a command depends on the feature level in the tables, not on the node's version. (Decision 108)
+//! - Work that destroys data because of the time waits after a jump. (Decision 143)
+//! - Every table names the account of its rows, and a command updates the account's bytes in its own writes. (Decision 204)
 
 pub mod access_version;
 pub mod account;

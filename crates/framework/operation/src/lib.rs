@@ -3,6 +3,12 @@
 //! A crate implements [`Service`] once. Its operations get a [`Call`] and a typed request from the gateway, and respond
 //! with a typed response or an error that becomes a [`Fault`]. They work on a [`Host`]: they read its state, ask for
 //! permission, and change it with [`Host::change`]. Errors derive [`ServiceError`].
+//!
+//! # Invariants
+//!
+//! - An operation that changes something outside of the cluster before it proposes is authorized behind a read barrier.
+//! - A call with a condition proposes only with a guard on the row that it compared. (Decision 170)
+//! - Every due command declares its account, and whether it waits while that is suspended. (Decision 206)
 
 mod call;
 mod change;

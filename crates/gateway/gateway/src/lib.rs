@@ -4,6 +4,12 @@
 //! `overload` limits what it may use of the node, `call` authenticates, runs and records it, and `wire` reads and
 //! writes its protocol. This crate knows HTTP, JSON, XML and gRPC, and no tables. Each service implements its
 //! operations, and `access` authorizes them.
+//!
+//! # Invariants
+//!
+//! - One router limits the size, headers, time and number of all requests on the clients' port.
+//! - Every response to a call is recorded before it is sent. A stream is recorded before its first message.
+//! - A stream builds a message only after its last one was written, and unsent messages have bounded memory. (Decision 212)
 
 mod call;
 mod console;

@@ -2,6 +2,13 @@
 //! deletes old ones.
 //!
 //! `audit-trail` has their format, and `node-state` writes the records. This crate knows neither backups nor changes of the membership.
+//!
+//! # Invariants
+//!
+//! - A peer gets no audit record that is not on this node's disk. (Decision 92)
+//! - A node that lacks audit trails passes searches to a keeper, and its directory is marked as partial. (Decision 183)
+//! - No search, delivery or export passes over a hole in an audit trail, unless an operator has accepted the loss. (Decision 201)
+//! - Audit records above a share are deleted only after a signed excerpt has the other records of their blocks. (Decision 207)
 
 mod capacity;
 pub mod copy;

@@ -1,6 +1,11 @@
 //! Scheduled backups and snapshot files: the leader saves, drills and expires backups, and nodes find them for a restore.
 //!
 //! `recovery` has their format. This crate does not start a restored cluster, and gets the list of services from `node`.
+//!
+//! # Invariants
+//!
+//! - A scheduled backup can only be opened with its own key, which is deleted when it expires. The last complete backup stays until
+//!   there is a later one. (Decision 112)
 
 mod cluster_restore;
 pub mod inheritance;

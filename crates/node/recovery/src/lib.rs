@@ -2,6 +2,11 @@
 //! `docs/backup.md` and `docs/lost-data.md` are for operators.
 //!
 //! This crate knows the data. `node` decides when each step runs, and provides the seals, the bucket and the [`Host`].
+//!
+//! # Invariants
+//!
+//! - A snapshot file is restored only with the proof that a node saved it unchanged. The exception is a file of the legacy release,
+//!   whose keyring no later file has. (Decision 37)
 
 pub mod backup;
 pub mod backup_catalogue;

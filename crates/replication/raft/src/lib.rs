@@ -4,6 +4,16 @@
 //! a [`store::Engine`].
 //!
 //! To see why a read is never stale, read `read_barrier.rs`, then `consensus/read_index.rs`. A write starts in `propose.rs`.
+//!
+//! # Invariants
+//!
+//! - A node without a vote acknowledges a write only after it has applied and synced it.
+//! - The proposing node first runs a command on its own view. A command that panics there, or that does not fit into a message between
+//!   nodes, never enters the log.
+//! - An incomplete snapshot never reaches the consensus.
+//! - A command is rejected for lack of disk space before it is appended, never by apply. (Decision 205)
+//! - A read replica or standby node counts for no quorum, and does not keep the log from being purged.
+//! - Only the simulation has a transport between nodes without TLS.
 
 mod admission;
 mod arrivals;

@@ -1,5 +1,13 @@
 //! Authentication and authorization: signatures, callers, permissions. This crate uses no HTTP, disk or wall clock, and sees no
 //! secret access keys.
+//!
+//! # Invariants
+//!
+//! - Authentication yields identifiers. Each authorization reads the caller's policies from its own view. (Decision 162)
+//! - Only calls by a service have `aws:SourceAccount`, `aws:SourceArn` and `aws:SourceOwner`. No operation can set them.
+//! - A bearer token cannot be exchanged for another credential. (Decision 147)
+//! - A client certificate is checked again by each authorization. (Decision 148)
+//! - Each authorization rejects a suspended account, as caller or as owner, on its own view. (Decision 208)
 
 mod actions;
 mod authority;

@@ -6,6 +6,10 @@
 //! certificates, and plaintexts as [`Secret`].
 //!
 //! This crate uses no network, database or tables, and only two files: the keyring and a seal's key.
+//!
+//! # Invariants
+//!
+//! - Cached keys are in locked pages if the system allows it, except private keys. Memory that Rust code frees is wiped. (Decision 51)
 
 mod access_key;
 mod aead;

@@ -2,6 +2,11 @@
 //!
 //! Follows <https://docs.aws.amazon.com/AWSCloudFormation/latest/APIReference/>. An operation of the API only records what is to be done. A
 //! run then takes one step at a time with the crate `provision`, and commits before and after each, so that any node can continue.
+//!
+//! # Invariants
+//!
+//! - A stack changes resources only by calls that are authorized and recorded as a client's are. (Decision 151)
+//! - A stack writes an inherited secret only over the version that it has recorded, and under that version's key. (Decision 192)
 
 mod actor;
 mod change_set;

@@ -1,5 +1,11 @@
 //! Accounts, their identities and credentials: caller lookups for the crate `access`, the operations of IAM and STS, and
 //! the operator's commands for accounts.
+//!
+//! # Invariants
+//!
+//! - Every role session contains the number of its account's last revocation. (Decision 150)
+//! - A session token keeps the origin of its chain, however full it is. No policy sees the origin.
+//! - Only development clusters accept unknown access keys, and they listen on loopback unless `lockstep dev --listen` says otherwise.
 
 mod access_keys;
 mod account_alias;

@@ -2,6 +2,12 @@
 //!
 //! Follows <https://docs.aws.amazon.com/kms/latest/APIReference/>. Other services use keys for their callers through
 //! [`Kms::prepare`], [`Kms::encrypt`], [`Kms::decrypt`] and [`Kms::generate_data_key`].
+//!
+//! # Invariants
+//!
+//! - A custom key store only gets data that the key's own material has encrypted. (Decision 57)
+//! - The material of a single-Region key never leaves its Region. Multi-Region keys, keys of private CAs and replicas of secrets are
+//!   sealed for the other Region. (Decisions 55, 153 and 68)
 
 mod algorithm;
 mod alias;

@@ -2,6 +2,10 @@
 //!
 //! Follows <https://docs.aws.amazon.com/ram/latest/APIReference/>. A share acts as an additional policy of the
 //! resource: [`operation::share`]. Organizations are not supported, so every other account gets an invitation.
+//!
+//! # Invariants
+//!
+//! - The commit that deletes a resource ends the access to it through every resource share.
 
 mod created_from_policy;
 mod error;

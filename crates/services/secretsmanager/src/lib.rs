@@ -2,6 +2,10 @@
 //!
 //! Follows <https://docs.aws.amazon.com/secretsmanager/latest/userguide/intro.html>. [`replication`] describes replicas in other
 //! Regions, and [`cross_account_replica`] those in other accounts.
+//!
+//! # Invariants
+//!
+//! - A probe sends an old password only to the servers that its own version names, and with TLS if that version requires it.
 
 mod change_log;
 pub mod closure;

@@ -2,6 +2,10 @@
 //!
 //! This crate has no rule about a value. Each step runs the operation that a single call would run, in an
 //! [`operation::Transaction`], and gets that call's audit record. See `docs/atomic-writes.md`.
+//!
+//! # Invariants
+//!
+//! - A transaction commits only if every parameter, secret and key that its steps have read is unchanged. (Decision 187)
 
 mod error;
 mod limits;
