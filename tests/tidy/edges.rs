@@ -88,7 +88,8 @@ fn cli_reaches_no_server_crate() {
     assert!(reached.contains("outbound"), "indirect dependencies are missing from {reached:?}");
 
     let mut server_crates = crate::services();
-    server_crates.extend(["node", "raft", "store", "gateway", "rocksdb"].map(str::to_owned));
+    server_crates.extend(edges.keys().filter(|name| name.starts_with("node")).cloned());
+    server_crates.extend(["raft", "store", "gateway", "rocksdb"].map(str::to_owned));
     for name in server_crates {
         assert!(!reached.contains(name.as_str()), "cli must not depend on {name}");
     }

@@ -1,5 +1,5 @@
-//! The build script of every service. It compiles the messages of the service's records and commands, and writes the two lists
-//! that would otherwise be kept by hand:
+//! The build script of every service, and of the parts of a node. For a service, it compiles the messages of its records and commands,
+//! and writes the two lists that would otherwise be kept by hand:
 //!
 //! - `operations.rs`: every module that `src/operations/mod.rs` declares is an operation, and has a function `run`.
 //! - `commands.rs`: every message whose name ends in `Command` is a command.
@@ -9,12 +9,14 @@ use std::error::Error;
 use std::path::Path;
 use std::{env, fs};
 
+/// The protos of the stored state, from the directory of a crate.
+const MESSAGES: &str = "../../../proto/state";
+
 /// Builds the service whose crate is `name`, such as `kms`, and whose type is `service`, such as `Kms`.
 ///
 /// # Errors
 /// When the messages do not compile, or a file cannot be read or written.
 pub fn service(name: &str, service: &str) -> Result<(), Box<dyn Error>> {
-    const MESSAGES: &str = "../../../proto/state";
     const OPERATIONS: &str = "src/operations/mod.rs";
     println!("cargo::rerun-if-changed={MESSAGES}/lockstep/{name}");
     println!("cargo::rerun-if-changed={OPERATIONS}");
@@ -39,6 +41,32 @@ pub fn service(name: &str, service: &str) -> Result<(), Box<dyn Error>> {
         .extern_path(".lockstep.requester.v1", "::operation")
         .compile_fds(files)?;
     Ok(())
+}
+
+/// Compiles some files of the package `lockstep.node.v1`, such as `audit` for `audit.proto`. The Rust module `imported_from` has the
+/// types of the package's other files that they import.
+///
+/// # Errors
+/// When the messages do not compile, or a file cannot be read or written.
+pub fn node_part(names: &[&str], imported_from: &str) -> Result<(), Box<dyn Error>> {
+    const PACKAGE: &str = "lockstep.node.v1";
+    println!("cargo::rerun-if-changed={MESSAGES}/lockstep/node");
+    let own: Vec<String> = names.iter().map(|name| format!("lockstep/node/v1/{name}.proto")).collect();
+    let files = protox::compile(&own, [MESSAGES])?;
+
+    // A map is sorted, so that every node encodes a row alike.
+    let mut builder = tonic_prost_build::configure().btree_map(".");
+    builder = builder.extern_path(".lockstep.replica.v1", "::state_machine::forks");
+    for file in &files.file {
+        if file.package() != PACKAGE || own.iter().any(|path| path == file.name()) {
+            continue;
+        }
+        let messages = file.message_type.iter().map(|message| message.name());
+        for name in messages.chain(file.enum_type.iter().map(|enumeration| enumeration.name())) {
+            builder = builder.extern_path(format!(".{PACKAGE}.{name}"), format!("{imported_from}::{name}"));
+        }
+    }
+    Ok(builder.compile_fds(files)?)
 }
 
 /// The files of a directory below `root`, in the order of their names.

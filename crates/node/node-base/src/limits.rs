@@ -1,4 +1,4 @@
-//! Every limit of this crate, with its reason.
+//! The limits of this crate, and those that several parts of a node share, each with its reason.
 
 use std::time::Duration;
 

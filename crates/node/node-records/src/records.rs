@@ -4,7 +4,7 @@ use crate::v1::{NodeRecord, TokenRecord};
 use membership::nodes::{Node, Role, predecessors};
 use state_machine::{Key, NodeId, Refusal, Table, View, Writes, get_message, scan_all};
 
-/// The codes with which apply rejects this crate's commands.
+/// The codes with which apply rejects the commands of a node's crates.
 pub mod refusal {
     pub use recovery::codes::refusal::{NO_SUCH_BACKUP, OTHER_BACKUP};
 
@@ -78,59 +78,35 @@ pub fn rejected(rejected: &Refusal) -> String {
     }
 }
 
-/// The numbers of this crate's commands. Append-only. `recovery::codes` has more of the same range.
+/// The numbers of the commands of a node's crates. Append-only. `recovery::codes` has more of the same range.
+#[allow(missing_docs, reason = "each has the name of its command")]
 pub mod command {
     use state_machine::kind;
 
-    /// `AdmitNode`
     pub(crate) const ADMIT_NODE: u32 = kind::NODE;
-    /// `RemoveNode`
     pub const REMOVE_NODE: u32 = kind::NODE + 1;
-    /// `RestoreCluster`
     pub const RESTORE_CLUSTER: u32 = kind::NODE + 2;
-    /// `MakeToken`
     pub(crate) const MAKE_TOKEN: u32 = kind::NODE + 3;
-    /// `RenewNodeKey`
     pub const RENEW_NODE_KEY: u32 = kind::NODE + 4;
-    /// `SettleNodeKey`
     pub const SETTLE_NODE_KEY: u32 = kind::NODE + 5;
-    /// `RotateCa`
     pub const ROTATE_CA: u32 = kind::NODE + 6;
-    /// `SetAuditKey`
     pub const SET_AUDIT_KEY: u32 = kind::NODE + 7;
-    /// `NameAuditBlock`
     pub const NAME_AUDIT_BLOCK: u32 = kind::NODE + 8;
-    /// `RecoverCluster`
     pub const RECOVER_CLUSTER: u32 = kind::NODE + 9;
-    /// `SetRate`
     pub const SET_RATE: u32 = kind::NODE + 10;
-    /// `MoveNode`
     pub const MOVE_NODE: u32 = kind::NODE + 11;
-    /// `PromoteNode`
     pub const PROMOTE_NODE: u32 = kind::NODE + 12;
-    /// `SwitchSite`
     pub const SWITCH_SITE: u32 = kind::NODE + 13;
-    /// `TakeOver`
     pub const TAKE_OVER: u32 = kind::NODE + 14;
-    /// `ConfirmMaterials`
     pub const CONFIRM_MATERIALS: u32 = kind::NODE + 15;
-    /// `RotateAuditKey`
     pub const ROTATE_AUDIT_KEY: u32 = kind::NODE + 16;
-    /// `ConnectCopy`
     pub(crate) const CONNECT_COPY: u32 = kind::NODE + 18;
-    /// `MembershipKey`
     pub const MEMBERSHIP_KEY: u32 = kind::NODE + 48;
-    /// `ReplaceRootKeys`
     pub(crate) const REPLACE_ROOT_KEYS: u32 = 1564;
-    /// `NoteRootKey`
     pub(crate) const NOTE_ROOT_KEY: u32 = 1565;
-    /// `EndRootKeyReplacement`
     pub(crate) const END_ROOT_KEY_REPLACEMENT: u32 = 1566;
-    /// `SharesMacKeyRecord`
     pub const SHARES_MAC_KEY: u32 = 1570;
-    /// `BeginRekey`
     pub const BEGIN_REKEY: u32 = 1561;
-    /// `EndRekey`
     pub const END_REKEY: u32 = 1562;
 }
 

@@ -1,4 +1,4 @@
-//! The scheduled backups in the tables, with their keys. The schedule itself is in `node`.
+//! The scheduled backups in the tables, with their keys. The schedule itself is in `node-backup`.
 
 use crate::codes::{command, refusal};
 use crate::messages::{

@@ -1,4 +1,4 @@
-//! The records of backups that previous incarnations saved without this one. `node` finds and examines them.
+//! The records of backups that previous incarnations saved without this one. `node-backup` finds and examines them.
 
 use crate::backup_catalogue;
 use crate::codes::command;

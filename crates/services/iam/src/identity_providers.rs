@@ -5,7 +5,7 @@ use async_trait::async_trait;
 use crypto::Secret;
 use std::sync::Arc;
 
-/// Calls identity providers. The crate `node` implements it.
+/// Calls identity providers. The crate `node-identity-providers` implements it.
 #[async_trait]
 pub trait IdentityProviders: Send + Sync + 'static {
     /// The keys of the provider with this URL, given without its scheme. `thumbprints` are further trusted certificates

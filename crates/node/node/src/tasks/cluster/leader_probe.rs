@@ -7,7 +7,7 @@ use raft::ProbeError;
 use std::sync::{Arc, PoisonError};
 use tokio::time::Instant;
 
-/// Keeps [`Member::probe_failure`] current. Never returns.
+/// Keeps `MemberState::probe_failure` current. Never returns.
 pub(crate) async fn run(member: Arc<Member>) {
     let mut failing_since: Option<Instant> = None;
     loop {
