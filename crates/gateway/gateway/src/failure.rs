@@ -111,6 +111,11 @@ impl Failure {
         Fault::new(FaultKind::Invalid, TOO_MANY_HEADERS, "The request has too many header lines.").into()
     }
 
+    /// The headers of the request have too many bytes.
+    pub fn head_too_large() -> Self {
+        Fault::new(FaultKind::Invalid, TOO_MANY_HEADERS, "The headers of the request are too large.").into()
+    }
+
     /// The call took too long. It is unknown whether its change will take place.
     pub fn timed_out() -> Self {
         Fault::from(state_machine::Unavailable::Unknown).into()

@@ -227,6 +227,11 @@ impl Gateway {
         if head.headers.len() > limits::HEADERS_MAX {
             return Err(Failure::too_many_headers()); // only on HTTP/2: on HTTP/1.1 hyper refuses such a request
         }
+        // hyper checks the size only while a head is incomplete, and one read can complete a larger one.
+        let header_bytes: usize = head.headers.iter().map(|(name, value)| name.as_str().len() + value.len()).sum();
+        if header_bytes > limits::HEAD_BYTES_MAX {
+            return Err(Failure::head_too_large());
+        }
         if is_encoded(&head.headers, target) {
             return Err(Failure::encoded());
         }
