@@ -27,9 +27,9 @@ pub struct NativeLibrary {
 static NATIVE_LIBRARIES: [NativeLibrary; 4] = [
     NativeLibrary {
         name: "AWS-LC",
-        version: "5.12.0",
+        version: "5.16.0",
         licence: "Apache-2.0 AND ISC AND MIT AND BSD-3-Clause",
-        bundled_by: "aws-lc-sys 0.47.0",
+        bundled_by: "aws-lc-sys 0.48.0",
         licence_files: &["LICENSE", "aws-lc/LICENSE", "aws-lc/third_party/fiat/LICENSE"],
         licence_comments: &[],
     },

@@ -184,7 +184,7 @@ fn http_response(reply: SiteResponse, request_id: &str) -> Response<Body> {
     }
     for (name, value) in reply.headers {
         // A value can contain text from the client. A value that is invalid in HTTP is omitted.
-        if let Ok(value) = HeaderValue::from_str(&value) {
+        if let Ok(value) = HeaderValue::from_bytes(value.as_bytes()) {
             headers.append(name, value);
         }
     }

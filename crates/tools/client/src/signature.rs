@@ -94,7 +94,8 @@ pub fn sign(credentials: &Credentials, scope: &Scope<'_>, request: &Signing<'_>,
 
     let mut headers = HeaderMap::new();
     let mut insert = |name: &'static str, value: &str| {
-        headers.insert(name, HeaderValue::from_str(value).expect("a signed header is visible ASCII"));
+        headers
+            .insert(name, HeaderValue::from_bytes(value.as_bytes()).expect("a signed header has no control character"));
     };
     insert("authorization", &authorization);
     insert("x-amz-content-sha256", &payload);

@@ -415,7 +415,8 @@ mod tests {
             assert_eq!(deadline(&request), Some(wanted));
         }
         for text in ["", "S", "5", "5x", "-1S", "é"] {
-            let request = Request::builder().header("grpc-timeout", text).body(Body::empty()).expect("a request");
+            let request =
+                Request::builder().header("grpc-timeout", text.as_bytes()).body(Body::empty()).expect("a request");
             assert_eq!(deadline(&request), None, "{text:?}");
         }
     }

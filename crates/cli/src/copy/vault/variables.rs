@@ -43,7 +43,8 @@ pub fn headers() -> Result<HeaderMap> {
     // Vault's agent and proxy can require this header.
     headers.insert("x-vault-request", HeaderValue::from_static("true"));
     if let Some(namespace) = setting("NAMESPACE") {
-        let namespace = HeaderValue::from_str(&namespace).context("VAULT_NAMESPACE has invalid characters")?;
+        let namespace =
+            HeaderValue::from_bytes(namespace.as_bytes()).context("VAULT_NAMESPACE has invalid characters")?;
         headers.insert("x-vault-namespace", namespace);
     }
     Ok(headers)

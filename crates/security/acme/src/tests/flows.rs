@@ -27,7 +27,7 @@ fn a_client_gets_renews_and_revokes_a_certificate() {
     let names = ["*.a.example", "a.example"];
     let (url, order) = client.order(&names);
     assert_eq!(order["status"], "pending");
-    let key = KeyPair::generate().expect("a key");
+    let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).expect("a key");
     assert_eq!(error(client.finalize(&order, &names, &key)), rejected(403, "orderNotReady"));
 
     // Respond to one challenge for each name, and let the backend pass them all.

@@ -89,7 +89,7 @@ impl Issuer {
     /// A root authority.
     pub(crate) fn root() -> Self {
         let mut params = params("Test Root");
-        let key = KeyPair::generate().expect("a key");
+        let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).expect("a key");
         params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
         params.key_usages = vec![KeyUsagePurpose::KeyCertSign];
         let pem = params.self_signed(&key).expect("a certificate").pem();
@@ -130,7 +130,7 @@ impl Issuer {
 
     /// A certificate with these parameters, and a new key.
     pub(crate) fn issue(&self, params: CertificateParams) -> Self {
-        let key = KeyPair::generate().expect("a key");
+        let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).expect("a key");
         let issuer = rcgen::Issuer::from_params(&self.params, &self.key);
         let pem = params.signed_by(&key, &issuer).expect("a certificate").pem();
         Self { params, key, pem }
