@@ -180,10 +180,10 @@ mod tests {
     use super::*;
     use std::collections::BTreeSet;
 
-    /// Returns all packages that the workspace needs through these kinds of dependencies, with their features.
-    fn packages(kinds: &str) -> BTreeSet<String> {
+    /// Returns all packages that a selection needs through these kinds of dependencies, with their features.
+    fn packages(selection: &[&str], kinds: &str) -> BTreeSet<String> {
         let mut tree = plain_cargo("tree").unwrap();
-        tree.args(["--workspace", "--offline", "--prefix", "none", "--format", "{p} [{f}]", "--edges", kinds]);
+        tree.args(selection).args(["--offline", "--prefix", "none", "--format", "{p} [{f}]", "--edges", kinds]);
         let output = tree.output().unwrap();
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
         let lines = String::from_utf8(output.stdout).unwrap();
@@ -193,10 +193,22 @@ mod tests {
     /// If tests need a dependency with other features, it is compiled twice, and so is everything that depends on it.
     #[test]
     fn tests_are_compiled_with_the_programs_dependencies() {
-        let programs = packages("normal");
-        let tests = packages("normal,dev");
+        let programs = packages(&["--workspace"], "normal");
+        let tests = packages(&["--workspace"], "normal,dev");
         assert!(programs.len() > 200, "{programs:?}");
         let twice: Vec<_> = programs.difference(&tests).collect();
         assert!(twice.is_empty(), "tests turn on more features of {twice:?}");
+    }
+
+    #[test]
+    fn the_tests_of_one_crate_share_the_dependencies_of_the_workspace() {
+        let workspace = packages(crate::builds::Build::Quick.packages(), "normal,dev,no-proc-macro");
+        let selection = ["--package=kms", "--package=workspace-features", "--features=workspace-features/xtask"];
+        let single = packages(&selection, "normal,dev,no-proc-macro");
+
+        // No unit test needs these two, so their features may differ.
+        let is_needed = |line: &&String| !line.starts_with("tests ") && !line.starts_with("workspace-features ");
+        let twice: Vec<_> = single.difference(&workspace).filter(is_needed).collect();
+        assert!(twice.is_empty(), "tests/features/Cargo.toml lacks features of {twice:?}");
     }
 }

@@ -110,6 +110,7 @@ impl Selection {
         if self.is_of_single_packages() {
             let packages = self.packages.iter().map(String::as_str).chain([WORKSPACE_FEATURES]);
             arguments = packages.map(|name| format!("--package={name}")).collect();
+            arguments.push(format!("--features={WORKSPACE_FEATURES}/xtask"));
         } else if !self.packages.is_empty() {
             filters.push(format!("package({})", self.packages.join(") | package(")));
         }
@@ -133,7 +134,7 @@ mod tests {
             ("--no-faulty --lib stages", "BUILD --filterset=(x) --lib stages --", ""),
             (
                 "-p kms -- a --skip=b",
-                "--package=kms --package=workspace-features --cargo-profile=test --filterset=(x) -- a --skip b",
+                "--package=kms --package=workspace-features --features=workspace-features/xtask --cargo-profile=test --filterset=(x) -- a --skip b",
                 "",
             ),
             ("-p kms --package=tests", "BUILD --filterset=(x) & (package(kms) | package(tests)) --", ""),
