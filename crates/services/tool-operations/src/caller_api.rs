@@ -142,6 +142,8 @@ fn too_large(operation: &str) -> Fault {
 fn inner_id(outer: RequestId, request: Request<'_>) -> RequestId {
     let mut body = request.body.clone();
     remove_request_tokens(&mut body);
+    // The retry may reach a node of another version, which can write the members in another order.
+    body.sort_all_objects();
     let condition = request.condition.map(Condition::token);
     let input = serde_json::json!([outer.0, request.service, request.operation, condition, body]);
 
@@ -174,6 +176,12 @@ mod tests {
 
         details.set(Details::AUDIT_LOSS, "a hole".to_owned());
         assert_eq!(members_of(b"{}", &details), json!({"AuditLoss": "a hole"}));
+    }
+
+    #[test]
+    fn the_order_of_members_does_not_change_the_id() {
+        let id = |body: Value| inner_id(RequestId([1; 16]), Request::new("lockstep", "WriteValues", &body));
+        assert_eq!(id(json!({"A": [{"C": 1, "D": 2}], "B": 3})), id(json!({"B": 3, "A": [{"D": 2, "C": 1}]})));
     }
 
     #[test]
