@@ -36,7 +36,8 @@ impl<'a> Destination<'a> {
         };
 
         // Another server may accept any operation. Only a cluster returns an empty list, which the message cannot tell from none.
-        let has_batches = response.as_ref().is_some_and(|response| response["Results"].is_array());
+        let response = response.filter(|response| response["Results"].is_array());
+        let has_batches = response.is_some();
         let response = response.as_ref().map(api::decode::<WriteValuesRequest>).transpose()?;
         let cluster_id = response.and_then(|response| response.cluster_id);
         Ok(Self { api, has_batches: AtomicBool::new(has_batches), cluster_id })
@@ -120,5 +121,22 @@ impl<'a> Destination<'a> {
 
     pub(super) fn lose_batches(&self) {
         self.has_batches.store(false, Ordering::Relaxed);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::kit::Mock;
+    use futures::FutureExt as _;
+    use serde_json::json;
+
+    #[test]
+    fn a_server_that_accepts_any_operation_has_no_batches() {
+        for (response, expected) in [(json!({}), false), (json!({"Results": []}), true)] {
+            let server = Mock::new(|_| Ok(response.clone()));
+            let destination = Destination::connect(&server).now_or_never().unwrap().unwrap();
+            assert_eq!(destination.has_batches(), expected, "{response}");
+        }
     }
 }

@@ -96,7 +96,8 @@ mod tests {
             (Kind::Secret, Err(rejected("AccessDeniedException", "")), None),
             (Kind::Parameter, Err(rejected("ParameterNotFound", "")), Some(true)),
             (Kind::Parameter, Err(rejected("AccessDeniedException", "")), Some(true)),
-            (Kind::Parameter, Ok(json!({})), Some(false)),
+            (Kind::Parameter, Ok(json!({"Parameters": [{}]})), Some(false)),
+            (Kind::Parameter, Ok(json!({})), None),
             (Kind::Parameter, Err(rejected("ThrottlingException", "")), None),
         ] {
             let from = Mock::new(|_| response.clone());
