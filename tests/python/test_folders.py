@@ -163,11 +163,20 @@ def test_rollback_without_an_id_deletes_nothing_after_a_deletion(folder):
     assert folder.values() == {"host": "h2", "port": "p1"}
 
     result = document(*folder.command("rollback", "--yes"))
-    assert result["kept"] == [{"name": f"{folder.path}/port", "reason": f"{folder.path}/extra was deleted after this change"}]
+    assert result["kept"] == [{"name": f"{folder.path}/port", "reason": f"{folder.path}/extra was deleted by this change or after it"}]
     assert folder.values() == {"host": "h1", "port": "p1"}
 
     lockstep(*folder.command("rollback", result["change"], "--yes"))
     assert folder.values() == {"host": "h1"}
+
+
+def test_rollback_without_an_id_keeps_a_renamed_value(folder):
+    folder.store(a="1", old="only copy")
+    lockstep("parameter", "import", folder.path, "-", "--prune", "--yes", given=b'{"a": "1", "new": "only copy"}')
+
+    result = document(*folder.command("rollback", "--yes"))
+    assert [entry["name"] for entry in result["kept"]] == [f"{folder.path}/new"]
+    assert folder.values() == {"a": "1", "new": "only copy"}
 
 
 def test_rollback_deletes_an_addition_despite_earlier_and_unrelated_deletions(folder, ssm):

@@ -36,3 +36,7 @@ pub const TAGS_MAX: usize = 50;
 pub const PAGE_ENTRIES: i32 = 50;
 /// Reads in a call of GetValues that need not be one view. A denied read counts ten times against the rate.
 pub const READS_PER_CALL: usize = 500;
+/// Parameters in a batch of an import that is not its last: even the longest values fill a request only with more than these.
+pub const FULL_BATCH_PARAMETERS_MIN: usize = 64;
+/// Time between two batches of an import, with pauses for throttling.
+pub const BATCH_GAP_MS_MAX: i64 = 60_000;

@@ -13,13 +13,14 @@ const EVENTS_MAX: i64 = 100_000;
 /// A stream without further changes reports the end of the log only with its next heartbeat, after up to five seconds.
 const SEARCH_TIMEOUT: Duration = Duration::from_secs(20);
 
-/// Returns the name of a parameter below `path` that was deleted after this time, in milliseconds since the Unix epoch.
+/// Returns the name of a parameter below `path` that was deleted by the change with this time, or after it. The time is in milliseconds
+/// since the Unix epoch.
 ///
 /// # Errors
-/// If the caller may not watch the path, or no node serves the stream.
-pub(super) async fn find_after(client: &Client, path: &str, time_ms: i64) -> Result<Option<String>, Status> {
+/// If the caller may not watch the path, no node serves the stream, or the search does not reach back to the change.
+pub(super) async fn find_since(client: &Client, path: &str, time_ms: i64) -> Result<Option<String>, Status> {
     let searched = tokio::time::timeout(SEARCH_TIMEOUT, search(client, path, time_ms)).await;
-    searched.unwrap_or_else(|_| Err(Status::deadline_exceeded("timed out")))
+    searched.unwrap_or_else(|_| Err(Status::deadline_exceeded("the search of the event log timed out")))
 }
 
 async fn search(client: &Client, path: &str, time_ms: i64) -> Result<Option<String>, Status> {
@@ -31,24 +32,42 @@ async fn search(client: &Client, path: &str, time_ms: i64) -> Result<Option<Stri
     // No operation returns the oldest position that is kept, so the range is halved until the cluster accepts its start.
     let mut events = end.min(EVENTS_MAX);
     let mut watch = client.watch(path, Some(end - events));
-    loop {
+    let mut seen = Vec::new();
+    while events > 0 && !seen.last().is_some_and(|event| is_deletion_since(event, time_ms)) {
         match watch.next_up_to(end).await {
-            Ok(Some(change)) if is_deletion_after(&change, time_ms) => return Ok(change.name),
-            Ok(Some(_)) => {}
-            Ok(None) => return Ok(None),
-            Err(status) if status.code() == Code::InvalidArgument && events > 1 => {
+            Ok(Some(event)) => seen.push(event),
+            Ok(None) => break,
+            Err(status) if status.code() == Code::InvalidArgument => {
                 events /= 2;
                 watch = client.watch(path, Some(end - events));
             }
             Err(status) => return Err(status),
         }
     }
+    verdict(&seen, time_ms)
 }
 
-/// A deletion at the very time of a change is a part of that change.
-fn is_deletion_after(change: &ParameterChange, time_ms: i64) -> bool {
-    let changed_at_ms = change.time.map(|time| time.seconds * 1_000 + i64::from(time.nanos / 1_000_000));
-    change.operation() == "Delete" && changed_at_ms > Some(time_ms)
+/// Decides by the newest events below the path.
+fn verdict(events: &[ParameterChange], time_ms: i64) -> Result<Option<String>, Status> {
+    if let Some(deletion) = events.iter().find(|event| is_deletion_since(event, time_ms)) {
+        return Ok(Some(deletion.name().to_owned()));
+    }
+
+    // Events that begin after the change can lack a deletion. A restore shortens the search, because positions jump there.
+    if !events.iter().filter_map(time_of).any(|at_ms| at_ms <= time_ms) {
+        return Err(Status::out_of_range("the search of the event log does not reach back to this change"));
+    }
+    Ok(None)
+}
+
+/// A deletion at the very time of a change is a part of it, as in a rename. Undoing the rest would lose the value.
+fn is_deletion_since(event: &ParameterChange, time_ms: i64) -> bool {
+    event.operation() == "Delete" && time_of(event) >= Some(time_ms)
+}
+
+/// In milliseconds since the Unix epoch.
+fn time_of(event: &ParameterChange) -> Option<i64> {
+    event.time.map(|time| time.seconds * 1_000 + i64::from(time.nanos / 1_000_000))
 }
 
 #[cfg(test)]
@@ -56,13 +75,22 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_later_deletion_counts() {
-        let rows =
-            [("Delete", 1_501, true), ("Delete", 1_500, false), ("Delete", 999, false), ("Update", 2_000, false)];
-        for (operation, at_ms, counts) in rows {
-            let time = Some(proto::timestamp(at_ms));
-            let change = ParameterChange { operation: Some(operation.to_owned()), time, ..ParameterChange::default() };
-            assert_eq!(is_deletion_after(&change, 1_500), counts, "{operation} at {at_ms}");
+    fn no_deletion_is_certain_only_if_the_events_reach_back_to_the_change() {
+        let event = |&(operation, at_ms): &(&str, u64)| ParameterChange {
+            name: Some("/a".to_owned()),
+            operation: Some(operation.to_owned()),
+            time: Some(proto::timestamp(at_ms)),
+            ..ParameterChange::default()
+        };
+        for (events, expected) in [
+            (&[("Delete", 999), ("Create", 1_500), ("Update", 2_000)][..], Ok(None)),
+            (&[("Create", 1_500), ("Delete", 1_501)], Ok(Some("/a".to_owned()))),
+            (&[("Create", 1_500), ("Delete", 1_500)], Ok(Some("/a".to_owned()))),
+            (&[("Update", 1_501)], Err(Code::OutOfRange)),
+            (&[], Err(Code::OutOfRange)),
+        ] {
+            let decided = verdict(&events.iter().map(event).collect::<Vec<_>>(), 1_500);
+            assert_eq!(decided.map_err(|status| status.code()), expected, "{events:?}");
         }
     }
 }

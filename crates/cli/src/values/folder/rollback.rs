@@ -48,10 +48,8 @@ pub async fn rollback(arguments: &args::Rollback, folder: &FolderRollback) -> Re
     if !obstacles.is_empty() {
         let has_others = !proposal.steps().is_empty() || kept.is_some();
         ensure!(has_others, "nothing was changed: {left_out} cannot be rolled back");
-        ensure!(
-            folder.partial,
-            "nothing was changed: {left_out} cannot be rolled back. --partial rolls back the others"
-        );
+        let advice = if proposal.steps().is_empty() { "" } else { ". --partial rolls back the others" };
+        ensure!(folder.partial, "nothing was changed: {left_out} cannot be rolled back{advice}");
     }
 
     let mut report = commit(&place, &proposal, folder.yes, options).await?;
@@ -70,7 +68,7 @@ pub async fn rollback(arguments: &args::Rollback, folder: &FolderRollback) -> Re
 }
 
 async fn keep_created_after_deletion(client: &Client, path: &str, rollback: &mut Rollback) {
-    let searched = deletions::find_after(client, path, rollback.change.written_at_ms).await;
+    let searched = deletions::find_since(client, path, rollback.change.written_at_ms).await;
     match searched {
         Ok(Some(name)) => rollback.keep_created(Doubt::LaterDeletion(name)),
         Ok(None) => {}
@@ -81,7 +79,7 @@ async fn keep_created_after_deletion(client: &Client, path: &str, rollback: &mut
                 status.message()
             ));
         }
-        Err(status) => rollback.keep_created(Doubt::SearchFailed(status.message().to_owned())),
+        Err(status) => rollback.keep_created(Doubt::SearchFailed(status.message().trim_end_matches('.').to_owned())),
     }
 }
 

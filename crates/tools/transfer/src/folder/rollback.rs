@@ -5,6 +5,7 @@
 
 use super::listing;
 use super::{Action, Change, Error, History, Proposal, Step, Written};
+use crate::limits::{BATCH_GAP_MS_MAX, FULL_BATCH_PARAMETERS_MIN};
 use crate::place::Place;
 use api::CallError;
 use std::collections::{BTreeMap, BTreeSet};
@@ -38,11 +39,14 @@ pub enum Doubt {
     /// Undoing it would empty the folder.
     #[error("this is the oldest change of the folder")]
     OldestChange,
-    /// The parameter with this full name was deleted after the change.
-    #[error("{0} was deleted after this change")]
+    /// The user knows the batches as one import, which is the oldest change.
+    #[error("this may be the last batch of the folder's first import")]
+    FirstImport,
+    /// The parameter with this full name was deleted. If the change itself did so, it may have renamed it.
+    #[error("{0} was deleted by this change or after it")]
     LaterDeletion(String),
     /// Nobody knows whether a parameter was deleted after the change, for this reason.
-    #[error("the search for a later deletion failed: {0}")]
+    #[error("it is unknown whether a deletion came later: {0}")]
     SearchFailed(String),
 }
 
@@ -78,7 +82,7 @@ impl Rollback {
     pub async fn plan(place: &Place<'_>, id: Option<&str>) -> Result<Self, Error> {
         let history = History::read(place).await?;
         let changes = history.changes();
-        let has_one_change = changes.len() == 1;
+        let doubt = doubt_of_newest(&changes).filter(|_| id.is_none());
         let change = select(changes, id)?;
         let values = read_values(place, &history, &change).await?;
 
@@ -105,8 +109,8 @@ impl Rollback {
         }
 
         let mut rollback = Self { change, proposal, obstacles, kept_settings, kept: None };
-        if id.is_none() && has_one_change {
-            rollback.keep_created(Doubt::OldestChange);
+        if let Some(doubt) = doubt {
+            rollback.keep_created(doubt);
         }
         Ok(rollback)
     }
@@ -125,6 +129,20 @@ impl Rollback {
             self.kept = Some(Kept { names, doubt });
         }
     }
+}
+
+/// Returns what the history itself has against deleting what its newest change has created.
+fn doubt_of_newest(changes: &[Change]) -> Option<Doubt> {
+    if changes.len() == 1 {
+        return Some(Doubt::OldestChange);
+    }
+    changes.windows(2).all(|pair| may_be_next_batch(&pair[0], &pair[1])).then_some(Doubt::FirstImport)
+}
+
+fn may_be_next_batch(earlier: &Change, later: &Change) -> bool {
+    earlier.parameters.len() >= FULL_BATCH_PARAMETERS_MIN
+        && earlier.author == later.author
+        && later.written_at_ms - earlier.written_at_ms <= BATCH_GAP_MS_MAX
 }
 
 fn select(mut changes: Vec<Change>, id: Option<&str>) -> Result<Change, Error> {
@@ -262,6 +280,24 @@ mod tests {
         let named = folder.plan(Some(&guessed.change.id));
         assert_eq!(steps(&named), ["delete /app/a", "delete /app/b"]);
         assert_eq!(named.kept, None);
+    }
+
+    #[test]
+    fn the_batches_of_a_first_import_count_as_the_oldest_change() {
+        let change = |&(second, author, count): &(i64, &str, usize)| Change {
+            id: String::new(),
+            written_at_ms: second * 1_000,
+            author: Some(author.to_owned()),
+            parameters: vec![Written { name: String::new(), previous_version: None, version: 1 }; count],
+        };
+        for (changes, expected) in [
+            (&[(1, "ann", 1_000), (2, "ann", 1_000), (3, "ann", 1)][..], Some(Doubt::FirstImport)),
+            (&[(1, "ann", 1_000), (2, "ann", 7), (3, "ann", 1)], None),
+            (&[(1, "ann", 1_000), (2, "bob", 1)], None),
+            (&[(1, "ann", 1_000), (62, "ann", 1)], None),
+        ] {
+            assert_eq!(doubt_of_newest(&changes.iter().map(change).collect::<Vec<_>>()), expected, "{changes:?}");
+        }
     }
 
     #[test]
