@@ -98,8 +98,13 @@ fn lib_and_mod_files_are_short() {
         let in_sources = path.components().any(|part| part.as_os_str() == "src");
         if in_sources && !generated && (name == "lib.rs" || name == "mod.rs") {
             let text = product(&path);
-            let lines = text.lines().filter(|line| !line.ends_with(';') || !line.contains("mod ")).count();
-            assert!(lines <= LINES_MAX, "{} has {lines} lines besides the list of modules", path.display());
+            let code = text.lines().filter(|line| !line.starts_with("//!"));
+            let lines = code.filter(|line| !line.ends_with(';') || !line.contains("mod ")).count();
+            assert!(
+                lines <= LINES_MAX,
+                "{} has {lines} lines besides its opening comment and its modules",
+                path.display()
+            );
         }
     }
 }

@@ -101,7 +101,8 @@ pub(crate) fn remove(writes: &mut Writes, issued: &Row) {
     writes.delete(entry.row(Queue::Expired));
 }
 
-fn progress_row() -> Key {
+/// The one row of the index that belongs to no certificate.
+pub(crate) fn progress_row() -> Key {
     Key::cluster(Table::CertificateExpiries).number(0)
 }
 

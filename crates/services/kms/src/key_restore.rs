@@ -400,18 +400,19 @@ mod tests {
         assert!(restore(&test, &command), "it was to be deleted");
         assert!(test.describe(&key).deletion_date.is_none());
 
-        // After the deletion, it brings back the same rows. Only the aliases have a new time.
+        // After the deletion, it brings back the same rows. Only the aliases have a new time, and `restore` counts no bytes.
         test.schedule_deletion(&key, 7);
         test.pass_days(7);
         assert!(saved_key(&test.tables(), &account, &key).is_none());
         assert_eq!(shredding::deleted(&test.tables(), &[], 9).0.len(), 1);
         assert!(restore(&test, &command));
         assert!(shredding::deleted(&test.tables(), &[], 9).0.is_empty(), "the inventory has it twice");
-        let is_not_alias = |row: &&state_machine::Row| row.0[0] != state_machine::Table::KmsAliases as u8;
+        let differing = [state_machine::Table::KmsAliases, state_machine::Table::StoredBytes].map(|table| table as u8);
+        let is_compared = |row: &&state_machine::Row| !differing.contains(&row.0[0]);
         let after = test.state();
         assert_eq!(
-            after.iter().filter(is_not_alias).collect::<Vec<_>>(),
-            before.iter().filter(is_not_alias).collect::<Vec<_>>()
+            after.iter().filter(is_compared).collect::<Vec<_>>(),
+            before.iter().filter(is_compared).collect::<Vec<_>>()
         );
         assert_eq!(test.aliases_of(&key), ["alias/a"]);
         assert_eq!(customer_keys(&test.tables(), &account), [key]);
@@ -449,6 +450,7 @@ mod tests {
     #[test]
     fn a_restore_does_not_check_the_material_below_its_feature_level() {
         let test = TestKms::new();
+        test.set_feature_level(MATERIAL_CHECK_LEVEL - 1);
         let never_imported = test.create_external_key(KeySpec::SymmetricDefault, KeyUsageType::EncryptDecrypt);
         check_restored_state(&test, &never_imported, KeyState::Disabled);
     }

@@ -10,7 +10,7 @@ use serde_json::json;
 use state_machine::event_log::EventRecord;
 use state_machine::{AccountId, Region, Timestamp};
 
-const DETAIL_TYPE: &str = "Secret Label Updated";
+pub(crate) const DETAIL_TYPE: &str = "Secret Label Updated";
 
 /// An event for each label that a version has in `after`, and did not have in `before`. As in AWS, AWSPENDING and
 /// AWSPREVIOUS have none.

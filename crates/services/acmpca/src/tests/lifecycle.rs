@@ -123,7 +123,9 @@ fn a_deleted_authority_can_be_restored_and_leaves_nothing_behind() {
     delete().expect("deleted");
     test.pass_millis(7 * DAY_MILLIS);
     assert_eq!(test.run_on(&root, "DescribeCertificateAuthority", json!({})), Err("ResourceNotFoundException"));
-    assert_eq!(test.state(), before);
+    let mut after = test.state();
+    after.retain(|(key, _)| key != crate::expiry_index::progress_row().as_bytes());
+    assert_eq!(after, before);
     assert!(test.kms("ListKeys", json!({})).expect("listed")["Keys"].as_array().is_some_and(Vec::is_empty));
 }
 

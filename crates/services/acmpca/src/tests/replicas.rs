@@ -128,6 +128,7 @@ fn a_token_finds_its_replica_and_other_requests_are_rejected() {
 
     // This cluster has not finished its upgrade.
     let upgrading = TestPca::new();
+    upgrading.set_feature_level(state_machine::feature_level::AUTHORITY_REPLICAS - 1);
     let root = upgrading.root();
     assert_eq!(replicate(&upgrading, &root, EU), Err("InvalidStateException"));
 }

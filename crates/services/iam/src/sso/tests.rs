@@ -55,7 +55,7 @@ async fn cluster() -> Cluster {
 // Runs a whole sign-in as Ann of the group `dev`, after replacing `from` by `to` in the claims of her ID token.
 async fn finish(cluster: &Cluster, from: &str, to: &str) -> Result<FinishSignInResponse, String> {
     let claims = format!(
-        r#"{{"iss": "https://{PROVIDER}", "sub": "1", "aud": "c", "exp": 1440938220, "nonce": "n", "email": "Ann@example.com",
+        r#"{{"iss": "https://{PROVIDER}", "aud": "c", "exp": 1440938220, "nonce": "n", "sub": "1", "email": "Ann@example.com",
             "groups": ["dev"]}}"#
     );
     let start = StartSignInRequest {
@@ -68,8 +68,13 @@ async fn finish(cluster: &Cluster, from: &str, to: &str) -> Result<FinishSignInR
     cluster.run_as(&Caller::anonymous(), flow::finish, request).await
 }
 
+/// Bob is another person. Every other name is an address of Ann.
 async fn sign_in(cluster: &Cluster, name: &str) -> Option<String> {
-    finish(cluster, "Ann", name).await.expect("signed in").sign_in_token
+    let subject = if name == "bob" { "2" } else { "1" };
+    finish(cluster, r#""1", "email": "Ann"#, &format!(r#""{subject}", "email": "{name}"#))
+        .await
+        .expect("signed in")
+        .sign_in_token
 }
 
 async fn assume(

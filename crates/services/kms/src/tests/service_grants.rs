@@ -104,7 +104,7 @@ fn listings_find_the_grants_of_a_service_and_policies_see_them() {
 
 #[test]
 fn such_grants_wait_for_the_end_of_an_upgrade() {
-    // Unlike in `upgraded`, the cluster is not at the newest feature level.
     let test = TestKms::new();
+    test.set_feature_level(state_machine::feature_level::SERVICE_GRANTS - 1);
     assert_eq!(run(&test, test.call(ACCOUNT), "CreateGrant", grant(&test.create_key())), Err("ValidationException"));
 }

@@ -320,7 +320,7 @@ fn an_associated_resource_counts_once_at_the_limit() {
         test.run_by(ACCOUNT, "AssociateResourceShare", body).map(drop)
     };
 
-    test.set_feature_level(3);
+    test.set_feature_level(2);
     assert_eq!(associate(PARAMETER), Err("ResourceShareLimitExceededException"), "as on older nodes");
     test.finish_upgrade();
     assert_eq!(associate(PARAMETER), Ok(()));

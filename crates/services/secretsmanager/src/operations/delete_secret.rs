@@ -453,6 +453,7 @@ mod tests {
               "DeletionDate": 1702592000.123
             }"#]],
         );
+        test.set_feature_level(state_machine::feature_level::REPEATED_DELETIONS - 1);
         check(
             &test,
             request(None, None),
@@ -460,6 +461,7 @@ mod tests {
                 "InvalidRequestException: You can't perform this operation on the secret because it was marked for deletion."
             ],
         );
+        test.finish_upgrade();
         let taken = test.run(create_secret::run, create_request("a", TOKEN, "1")).expect_err("taken");
         expect!["InvalidRequestException: You can't create this secret because a secret with this name is already scheduled for deletion."].assert_eq(&format!("{}: {}", taken.code, taken.message));
         let tags = vec![Tag { key: Some("k".to_owned()), value: None }];
@@ -479,7 +481,8 @@ mod tests {
         test.create("a", "1");
         test.run(run, request(None, Some(true))).expect("deleted");
         let events = event_log::read(&test.tables(), 0, 100).into_iter().map(|(_, event)| event);
-        let events: Vec<_> = events.filter(event_log::EventRecord::is_on_bus).collect();
+        let events: Vec<_> =
+            events.filter(|event| event.is_on_bus() && event.detail_type != crate::label_event::DETAIL_TYPE).collect();
         let name = |event: &event_log::EventRecord| {
             let detail: serde_json::Value = serde_json::from_str(&event.detail).expect("JSON");
             detail["eventName"].as_str().expect("a name").replace("SecretVersionDelete", "")

@@ -271,7 +271,8 @@ mod tests {
             let detail: serde_json::Value = serde_json::from_str(&event.detail).expect("JSON");
             detail["eventName"].as_str().expect("a name").to_owned()
         };
-        event_log::read(&test.tables(), 0, 100).into_iter().filter(|(_, event)| event.is_on_bus()).map(name).collect()
+        let events = event_log::read(&test.tables(), 0, 100).into_iter().filter(|(_, event)| event.is_on_bus());
+        events.filter(|(_, event)| event.detail_type != crate::label_event::DETAIL_TYPE).map(name).collect()
     }
 
     #[test]

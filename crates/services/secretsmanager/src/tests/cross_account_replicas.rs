@@ -278,8 +278,10 @@ fn a_new_replica_has_a_key_and_no_value_and_waits_for_the_upgrade() {
     };
     let valid = json!({"Name": "c", "CrossAccountPrimaryARN": pair.primary, "KmsKeyId": pair.key});
 
-    // A new test cluster has not finished its upgrade, so it rejects even the valid request.
-    assert_eq!(create(&TestSecrets::new(), valid.clone()), Err("InvalidRequestException"));
+    // A cluster that has not finished its upgrade rejects even the valid request.
+    let upgrading = TestSecrets::new();
+    upgrading.set_feature_level(state_machine::feature_level::CROSS_ACCOUNT_REPLICAS - 1);
+    assert_eq!(create(&upgrading, valid.clone()), Err("InvalidRequestException"));
 
     // Each of these changes makes the request invalid.
     for (member, value) in [

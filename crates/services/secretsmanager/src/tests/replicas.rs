@@ -543,6 +543,7 @@ fn a_caller_who_is_deleted_during_an_outage_overwrites_nothing() {
 #[test]
 fn during_an_upgrade_the_caller_is_checked_at_once_and_not_stored() {
     let two = TwoRegions::new();
+    two.us.set_feature_level(state_machine::feature_level::FIRST);
     let denied = overwrite_as_user(&two, "arn:aws:secretsmanager:eu-west-1:*:secret:a-*");
     assert_eq!(denied, Err("AccessDeniedException"));
 
@@ -578,6 +579,7 @@ fn no_secret_is_replaced_but_the_one_that_was_authorized() {
 #[test]
 fn destroy_secret_version_fails_until_the_replica_has_confirmed_it() {
     let two = TwoRegions::replicated();
+    two.eu.set_feature_level(state_machine::feature_level::FIRST);
     put(&two.us, TOKEN_2, "2");
     two.settle();
 

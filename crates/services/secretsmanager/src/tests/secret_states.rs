@@ -30,7 +30,7 @@ fn a_secret_that_is_scheduled_for_deletion_is_not_used_or_changed() {
         CreateSecret
         DeleteSecret
         DescribeSecret
-        DestroySecretVersion: You can't destroy a version until all nodes are upgraded.
+        DestroySecretVersion: You can't destroy the version with AWSCURRENT. Put a new value or rotate the secret first.
         GetRandomPassword
         ListSecretVersionAuthors
         ListSecretVersionIds
