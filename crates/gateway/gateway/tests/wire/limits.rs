@@ -125,7 +125,8 @@ async fn heads_are_bounded() {
 
     // More than 32 KiB. The connection may be reset before the response is read.
     let long = "y".repeat(40_000);
-    let response = raw(format!("POST / HTTP/1.1\r\nhost: x\r\nconnection: close\r\nx: {long}\r\n\r\n")).await;
+    let call = format!("content-type: application/x-amz-json-1.1\r\nx-amz-target: {ENABLE}\r\nconnection: close");
+    let response = raw(format!("POST / HTTP/1.1\r\nhost: x\r\n{call}\r\nx: {long}\r\n\r\n")).await;
     assert!(response.contains("431") || response.is_empty(), "{response}");
 
     // Malformed heads.
