@@ -1,7 +1,7 @@
 //! Runs the conformance scripts of tests/python.
 
 use crate::{ACCOUNT, Cluster};
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Context, Result, bail};
 use std::io::Write as _;
 use std::path::PathBuf;
 use std::process::Command;
@@ -40,9 +40,6 @@ pub fn pytest_in_dev(region: &str, run: &Pytest<'_>) -> Result<()> {
 }
 
 fn start(region: &str, (access_key_id, secret): (&str, &str), run: &Pytest<'_>) -> Result<()> {
-    let names_script = run.arguments.iter().any(|word| word.ends_with(".py"));
-    ensure!(!names_script, "give each script a test of its own, so that it can run alone");
-
     let directory = crate::checkout().join("tests/python");
     let mut command = Command::new(python()?);
     command.args(["-m", "pytest", "-q", "--tb=short", "-p", "no:cacheprovider", run.script]).args(run.arguments);
@@ -61,7 +58,9 @@ fn start(region: &str, (access_key_id, secret): (&str, &str), run: &Pytest<'_>) 
     // Servers of a script can print after pytest has ended.
     let summary = printed.lines().rev().find(|line| line.contains(" passed") && line.contains(" in "));
     let summary = summary.with_context(|| format!("{}: no test passed\n{printed}", run.script))?;
-    report(&format!("pytest {}: {summary}", run.script))
+    let others = run.arguments.iter().filter(|word| word.ends_with(".py")).count();
+    let others = if others == 0 { String::new() } else { format!(" and {others} more") };
+    report(&format!("pytest {}{others}: {summary}", run.script))
 }
 
 /// Prints a line even if the test passes. The test harness captures only `eprintln!` and its like.
