@@ -4,8 +4,8 @@ use super::remote::Remote;
 use super::run::ACCOUNT_DEFAULT;
 use anyhow::{Context as _, Result, bail, ensure};
 use client::{Client, CredentialProvider, Settings};
+use proto::sts::v1::GetCallerIdentityRequest;
 use provision::Account;
-use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -44,7 +44,8 @@ impl Access {
     /// If the cluster does not accept them.
     pub(super) async fn own_account(&self) -> Result<Option<String>> {
         // Also called without credentials, to find out early whether this is a development cluster.
-        let response = self.client(&self.region, ACCOUNT_DEFAULT)?.call("sts", "GetCallerIdentity", &json!({})).await;
+        let client = self.client(&self.region, ACCOUNT_DEFAULT)?;
+        let response = api::call(&client, &GetCallerIdentityRequest::default()).await;
         if self.provider.is_none() {
             let is_rejected = matches!(&response, Err(error) if error.is("InvalidClientTokenId"));
             ensure!(
@@ -55,7 +56,7 @@ impl Access {
         }
 
         let caller = response.context("sts GetCallerIdentity")?;
-        Ok(Some(caller["Account"].as_str().context("the cluster's response has no account")?.to_owned()))
+        Ok(Some(caller.account.context("the cluster's response has no account")?))
     }
 
     /// Returns a client for each account. `own` is the account of the credentials.
