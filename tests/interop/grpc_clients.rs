@@ -219,6 +219,6 @@ fn the_rust_client_is_a_git_dependency_without_the_servers_crates() -> Result<()
     let tree = String::from_utf8(output.stdout)?;
     let own: std::collections::BTreeSet<_> =
         tree.lines().filter(|line| line.contains("file://")).filter_map(|line| line.split(' ').next()).collect();
-    ensure!(own == ["client", "outbound", "proto", "textfile"].into(), "{own:?}");
+    ensure!(own == ["api", "client", "outbound", "proto", "textfile"].into(), "{own:?}");
     Ok(())
 }
