@@ -68,7 +68,7 @@ async fn a_low_soft_limit_of_files_is_raised() -> Result<()> {
 async fn nodes_store_and_serve_more_data_than_their_256_mib() -> Result<()> {
     const LIMIT_KIB: u64 = 256 * 1_024;
     // An optimized program has about 50 MiB of its own pages resident, and that of the tests twice as much.
-    const PROGRAM_KIB_MAX: u64 = 80 * 1_024;
+    const PROGRAM_KIB_MAX: u64 = 50 * 1_024;
     // With 64,000 bytes each, they add up to 275 MiB.
     const SECRETS: usize = 4_500;
     let each = vec![with_memory_limit(LIMIT_KIB * 1_024); 3];
