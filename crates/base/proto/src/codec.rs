@@ -2,7 +2,7 @@
 
 use crate::Model;
 use crate::model::Message;
-use crate::walk::{self, DecodeError, Invalid, Notes, check, read_json};
+use crate::walk::{self, DecodeError, Invalid, Notes, check, read_guarded_json};
 use bytes::Bytes;
 
 /// Maximum number of messages inside of a request. PutMetricData needs 32,000. An empty message has two bytes on the wire, and up to a
@@ -88,7 +88,7 @@ impl From<DecodeError> for Unreadable {
 /// # Errors
 /// See [`Unreadable`].
 pub fn from_json<T: Model>(body: &[u8]) -> Result<(T, Encoded), Unreadable> {
-    let (bytes, notes) = read_json(T::MODEL, body)?;
+    let (bytes, notes) = read_guarded_json(T::MODEL, T::SAFEGUARDS, body)?;
     let bytes = Bytes::from(bytes);
     check(T::MODEL, &bytes, &notes).expect("the reader writes canonical protobuf").map_err(Unreadable::Invalid)?;
     let message = T::decode(bytes.clone()).expect("the reader writes protobuf of the message");

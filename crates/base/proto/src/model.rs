@@ -137,6 +137,10 @@ impl Member {
 pub trait Model: prost::Message + Default + Clone + std::fmt::Debug + 'static {
     /// AWS's model of the message.
     const MODEL: &'static Message;
+    /// Members without which a request of our own does more than its caller means. JSON with an unknown member that resembles one of
+    /// them is rejected, at any depth. AWS's requests have none, because AWS ignores all unknown members.
+    #[doc(hidden)]
+    const SAFEGUARDS: &'static [&'static str] = &[];
 }
 
 /// The request of an operation that returns a list in pages, and is served over gRPC.

@@ -66,6 +66,7 @@ static PROBE_RESPONSE: Message = Message { members: &[Member::one("Result", 1, T
 
 impl Model for v1::DestroySecretVersionRequest {
     const MODEL: &'static Message = &DESTROY_REQUEST;
+    const SAFEGUARDS: &'static [&'static str] = &["DryRun"];
 }
 
 impl Model for v1::DestroySecretVersionResponse {

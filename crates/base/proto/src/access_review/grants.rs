@@ -162,6 +162,7 @@ impl Operation for v1::ListAccessGrantsRequest {
 
 impl Model for v1::GrantAccessRequest {
     const MODEL: &'static Message = &GRANT_REQUEST;
+    const SAFEGUARDS: &'static [&'static str] = &["DryRun"];
 }
 
 impl Model for v1::GrantAccessResponse {
@@ -176,6 +177,7 @@ impl Operation for v1::GrantAccessRequest {
 
 impl Model for v1::RevokeAccessRequest {
     const MODEL: &'static Message = &REVOKE_REQUEST;
+    const SAFEGUARDS: &'static [&'static str] = &["DryRun"];
 }
 
 impl Model for v1::RevokeAccessResponse {
@@ -190,6 +192,7 @@ impl Operation for v1::RevokeAccessRequest {
 
 impl Model for v1::OffboardPersonRequest {
     const MODEL: &'static Message = &OFFBOARD_REQUEST;
+    const SAFEGUARDS: &'static [&'static str] = &["DryRun"];
 }
 
 impl Model for v1::OffboardPersonResponse {

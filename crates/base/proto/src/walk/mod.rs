@@ -9,6 +9,7 @@ mod fields;
 mod read_cbor;
 mod read_json;
 mod render;
+mod safeguard;
 mod visit;
 mod write_cbor;
 mod write_json;
@@ -16,6 +17,7 @@ mod write_xml;
 
 pub use check::{Invalid, Notes, Violation};
 pub use read_cbor::cbor_to_json;
+pub(crate) use read_json::read_guarded_json;
 pub use read_json::{DEPTH_MAX, DecodeError, read_json};
 pub use render::java_hash;
 pub use write_cbor::{map as cbor_map, text as cbor_text};

@@ -6,6 +6,7 @@
 
 use super::check::Notes;
 use super::fields::{EMPTY_LIST, ENTRY_KEY, ENTRY_VALUE, begin_bytes, end_bytes, put_bytes, put_double, put_number};
+use super::safeguard;
 use crate::model::{Arity, Kind, Member, Message};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -52,8 +53,17 @@ impl std::error::Error for DecodeError {}
 /// # Errors
 /// See [`DecodeError`].
 pub fn read_json(message: &'static Message, body: &[u8]) -> Result<(Vec<u8>, Notes), DecodeError> {
+    read_guarded_json(message, &[], body)
+}
+
+/// As [`read_json`], and rejects an unknown member that resembles one of [`crate::Model::SAFEGUARDS`].
+pub(crate) fn read_guarded_json(
+    message: &'static Message,
+    safeguards: &'static [&'static str],
+    body: &[u8],
+) -> Result<(Vec<u8>, Notes), DecodeError> {
     let body = if body.trim_ascii().is_empty() { b"{}" } else { body };
-    let mut reader = Reader { out: Vec::with_capacity(body.len()), ..Reader::default() };
+    let mut reader = Reader { out: Vec::with_capacity(body.len()), safeguards, ..Reader::default() };
     let mut json = serde_json::Deserializer::from_slice(body);
     let root = Slot { reader: &mut reader, expected: Expected::Structure(message), number: None };
     let result = root.deserialize(&mut json).and_then(|_| json.end());
@@ -68,6 +78,7 @@ struct Reader {
     out: Vec<u8>,
     /// A stack with the members of all objects that are still being read.
     member_starts: Vec<MemberStart>,
+    safeguards: &'static [&'static str],
     notes: Notes,
     depth: u32,
     /// The first error. serde's own error would contain data from the request.
@@ -158,6 +169,14 @@ impl Reader {
         Ok(())
     }
 
+    /// Rejects the key of an unknown member if it is meant as a safeguard.
+    fn check_unknown<E: Error>(&mut self, key: &str) -> Result<(), E> {
+        match self.safeguards.iter().find(|name| safeguard::resembles(key, name)) {
+            Some(name) => Err(self.wrong_type(format!("The member {name} is misspelt, or in the wrong place"))),
+            None => Ok(()),
+        }
+    }
+
     /// Sorts the bytes of `member_starts[first..]` by field number, as the canonical form requires, and pops them.
     fn sort_members(&mut self, first: usize) {
         let members = &self.member_starts[first..];
@@ -187,6 +206,7 @@ impl Slot<'_> {
 
         while let Some(key) = map.next_key_seed(KeySeed)? {
             let Some((at, member)) = message.member(&key) else {
+                reader.check_unknown(&key)?;
                 map.next_value_seed(Slot { reader: &mut *reader, expected: Expected::Ignored, number: None })?;
                 unknown_keys.push(key);
                 continue;
@@ -247,6 +267,7 @@ impl Slot<'_> {
         let reader = self.reader;
         let mut keys = Vec::new();
         while let Some(key) = map.next_key_seed(KeySeed)? {
+            reader.check_unknown(&key)?;
             map.next_value_seed(Slot { reader: &mut *reader, expected: Expected::Ignored, number: None })?;
             keys.push(key);
         }
