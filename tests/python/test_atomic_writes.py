@@ -296,3 +296,27 @@ def test_a_deletion_is_visible_to_single_calls(protocol, path):
     write({"DeleteParameter": {"Name": f"{path}/a"}, "IfMatch": "1"}, at_once)
     assert wires.code_of(protocol().ssm.GetParameter, Name=f"{path}/a") == "ParameterNotFound"
     assert wires.code_of(protocol().secrets.DescribeSecret, SecretId=path) == "ResourceNotFoundException"
+
+
+@BOTH
+def test_a_rollback_needs_its_version_and_a_condition(call, unique):
+    write(put(f"/{unique}", "1"), put(f"/{unique}", "2"))
+    request = {"Name": f"/{unique}", "Value": "1", "Overwrite": True}
+    rollback = {"RollBackParameter": request, "RestoredVersion": 1, "IfMatch": "2"}
+    for invalid, code in [
+        ({"RollBackParameter": request, "IfMatch": "2"}, "ValidationException"),
+        ({"RollBackParameter": request, "RestoredVersion": 1}, "ValidationException"),
+        ({"PutParameter": request, "RestoredVersion": 1, "IfMatch": "2"}, "ValidationException"),
+        ({**rollback, "RollBackParameter": {**request, "KeyId": "alias/aws/ssm"}}, "ValidationException"),
+        ({**rollback, "RestoredVersion": 7}, "ParameterVersionNotFound"),
+        ({**rollback, "IfMatch": "1"}, "PreconditionFailedException"),
+    ]:
+        assert failure(invalid, call=call).code == code
+    assert int(write(rollback, call=call)[0]["Version"]) == 3
+
+
+def test_a_misspelt_or_misplaced_safeguard_writes_nothing(unique):
+    for members in {"Writes": [put(f"/{unique}")], "dryRun": True}, {"Writes": [put(f"/{unique}", IfMatch="7")]}:
+        with pytest.raises(Refused, match="misspelt"):
+            over_json("WriteValues", members)
+    assert write(put(f"/{unique}")) == [{"Version": 1}]

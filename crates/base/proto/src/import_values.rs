@@ -56,6 +56,7 @@ static IMPORT_RESPONSE: Message = Message {
         Member::list("Notes", 2, TEXT, Length::any()).written_empty().hidden(),
         Member::list("Problems", 3, TEXT, Length::any()).written_empty().hidden(),
         Member::one("PreviewToken", 4, TEXT).hidden(),
+        Member::list("ChangeIds", 5, TEXT, Length::any()),
     ],
 };
 
@@ -121,6 +122,7 @@ static CHANGE_RESPONSE: Message = Message {
         Member::list("Notes", 2, TEXT, Length::any()).written_empty().hidden(),
         Member::list("Problems", 3, TEXT, Length::any()).written_empty().hidden(),
         Member::one("PreviewToken", 4, TEXT).hidden(),
+        Member::one("ChangeId", 5, TEXT),
     ],
 };
 

@@ -47,6 +47,7 @@ static WRITE_RESPONSE: Message = Message {
     members: &[
         Member::list("Results", 1, Kind::Structure(&WRITE_RESULT), Length::any()).written_empty().hidden(),
         Member::one("ClusterId", 2, TEXT),
+        Member::one("ChangeId", 3, TEXT),
     ],
 };
 static GET_REQUEST: Message =
@@ -76,6 +77,8 @@ static WRITE: Message = Message {
         structure::<secrets::UntagResourceRequest>("UntagResource", 17),
         structure::<secrets::PutResourcePolicyRequest>("PutSecretPolicy", 18),
         structure::<secrets::DeleteResourcePolicyRequest>("DeleteSecretPolicy", 19),
+        structure::<ssm::PutParameterRequest>("RollBackParameter", 20),
+        Member::one("RestoredVersion", 21, Kind::Long(&ANY_NUMBER)),
     ],
 };
 static WRITE_RESULT: Message = Message {
@@ -129,6 +132,7 @@ const fn structure<T: Model>(name: &'static str, number: u32) -> Member {
 
 impl Model for v1::WriteValuesRequest {
     const MODEL: &'static Message = &WRITE_REQUEST;
+    const SAFEGUARDS: &'static [&'static str] = &["DryRun", "IfMatch"];
 }
 
 impl Model for v1::WriteValuesResponse {

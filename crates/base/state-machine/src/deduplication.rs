@@ -31,6 +31,12 @@ pub fn outcome(view: &dyn View, id: RequestId) -> Option<Outcome> {
     Some(Outcome::from_message(outcome).expect("an outcome that apply wrote is readable"))
 }
 
+/// The time of the log entry that has applied the proposal with this id.
+pub fn applied_at(view: &dyn View, id: RequestId) -> Option<Timestamp> {
+    let record: RequestRecord = get_message(view, by_id(id).as_bytes())?;
+    Some(Timestamp::from_millis(record.at))
+}
+
 /// Stores an outcome under its account, and drops old ones. Proposals of the cluster itself have no account and share one queue.
 pub fn remember(
     view: &dyn View,

@@ -15,6 +15,8 @@ const ABSENT: &str = "none";
 #[derive(Debug)]
 pub struct Precondition {
     token: String,
+    /// The earlier version that has the value of a rollback. The write must not weaken its encryption.
+    pub restored_version: Option<u64>,
     /// From the last successful check, until a proposal takes it.
     guard: Mutex<Option<Guard>>,
 }
@@ -47,7 +49,13 @@ impl From<PreconditionError> for Fault {
 impl Precondition {
     /// The condition with this value of `lockstep-if-match`.
     pub fn new(token: &str) -> Self {
-        Self { token: token.to_owned(), guard: Mutex::default() }
+        Self { token: token.to_owned(), restored_version: None, guard: Mutex::default() }
+    }
+
+    /// The same condition, for a write whose value may be that of an earlier version.
+    #[must_use]
+    pub fn restoring(self, restored_version: Option<u64>) -> Self {
+        Self { restored_version, ..self }
     }
 
     /// True if the operation checks a condition.

@@ -63,7 +63,7 @@ async function edit(name, Tier, version) {
       throw new Refusal('Not stored', `This value is from a SecureString. The parameter is now a ${base.Type}, and would store it unencrypted.`);
     }
     // A long value must not make a standard parameter advanced.
-    await replaceParameter({ Name: name, Value, Tier: byteLength(Value) > STANDARD_BYTES_MAX ? Tier : undefined }, String(base.Version), base.LastModifiedDate);
+    await replaceParameter({ Name: name, Value, Tier: byteLength(Value) > STANDARD_BYTES_MAX ? Tier : undefined }, String(base.Version), base.LastModifiedDate, older?.Type === 'SecureString' ? version : undefined);
     await refresh();
   };
   editValue({ title: version ? `Roll back to version ${version}` : 'Edit value', submit: 'Save as a new version', fields, read: value, before: before.Value, store, rebase });

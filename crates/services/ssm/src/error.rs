@@ -193,6 +193,13 @@ pub(crate) enum SsmError {
     #[error("You can't change the data type of a parameter to or from aws:ec2:image or aws:ssm:integration.")]
     #[aws(Invalid, "ValidationException", refusal = 17)]
     DataTypeImmutable,
+    /// No key guards both the value of a rollback and the later ones. AWS has no such operation.
+    #[error("Version {version} is encrypted under another customer managed key than the current version.")]
+    #[aws(State, "KeyConflictException")]
+    KeyConflict {
+        /// The version that has the value.
+        version: u64,
+    },
     /// The token was not issued by this listing for this account.
     #[error("The specified token isn't valid.")]
     #[aws(Invalid, "InvalidNextToken")]

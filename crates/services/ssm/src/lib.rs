@@ -6,6 +6,7 @@ mod catalogue;
 mod change_event;
 mod data_type;
 mod dependents;
+mod earlier_value;
 mod error;
 mod filter;
 mod history;

@@ -211,7 +211,7 @@ fn guards_of(view: &dyn View, call: &Call, record: &ParameterRecord, version: &V
 }
 
 /// `None` unless the version is a SecureString. Its key is a version's only guard, and all fields come back unchanged.
-fn ciphertext_of(call: &Call, name: &str, version: &VersionRecord) -> Option<Ciphertext> {
+pub(crate) fn ciphertext_of(call: &Call, name: &str, version: &VersionRecord) -> Option<Ciphertext> {
     let VersionRecord {
         key_id,
         // These three decide where the ciphertext is.
@@ -236,7 +236,7 @@ fn ciphertext_of(call: &Call, name: &str, version: &VersionRecord) -> Option<Cip
 }
 
 /// A name of `key` in `view`: its `saved_name`, unless that is an alias which has moved.
-fn name_of_key(view: &dyn View, call: &Call, key: &ValueKey, saved_name: &str) -> String {
+pub(crate) fn name_of_key(view: &dyn View, call: &Call, key: &ValueKey, saved_name: &str) -> String {
     if key.is_default || ValueKey::named(view, call, saved_name, false).is(key) {
         return saved_name.to_owned();
     }

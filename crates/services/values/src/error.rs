@@ -11,6 +11,11 @@ pub(crate) enum ValuesError {
     UnsupportedCondition { number: usize, operation: &'static str },
     #[error("Write {number}, {operation}: IfMatch must not contain a control character.")]
     InvalidToken { number: usize, operation: &'static str },
+    #[error(
+        "Write {number}, RollBackParameter: It needs IfMatch and RestoredVersion, and takes no KeyId. No other operation takes \
+         RestoredVersion."
+    )]
+    InvalidRollback { number: usize },
     #[error("These labels are invalid, or not on that version: {0}")]
     InvalidLabels(String),
     #[error("Atomic writes need feature level 4, which the cluster has when every node is upgraded.")]
@@ -28,9 +33,10 @@ pub(crate) enum ValuesError {
 impl From<ValuesError> for Fault {
     fn from(error: ValuesError) -> Self {
         let (kind, code) = match error {
-            ValuesError::NotOneOperation { .. } | ValuesError::InvalidToken { .. } | ValuesError::InvalidLabels(_) => {
-                (FaultKind::Invalid, "ValidationException")
-            }
+            ValuesError::NotOneOperation { .. }
+            | ValuesError::InvalidToken { .. }
+            | ValuesError::InvalidRollback { .. }
+            | ValuesError::InvalidLabels(_) => (FaultKind::Invalid, "ValidationException"),
             ValuesError::UnsupportedCondition { .. } => (FaultKind::Unimplemented, "UnsupportedConditionException"),
             ValuesError::UnsupportedLevel => (FaultKind::Unimplemented, "UnsupportedOperationException"),
             ValuesError::WritesTooLarge => (FaultKind::Invalid, "RequestEntityTooLargeException"),

@@ -15,6 +15,8 @@ pub(crate) struct Step {
     pub service: &'static str,
     pub operation: &'static str,
     pub if_match: Option<String>,
+    /// That of RollBackParameter, which also has `if_match`.
+    pub restored_version: Option<u64>,
     request: Box<dyn Prepared>,
 }
 
@@ -38,7 +40,7 @@ impl Values {
             tracing::error!(service, operation, "failed to read the valid request of a step");
             ValuesError::Internal
         })?;
-        Ok(Step { service, operation, if_match: None, request })
+        Ok(Step { service, operation, if_match: None, restored_version: None, request })
     }
 
     /// Writes the audit record of a step, with its response or its error. It has the request id of the whole call.
@@ -67,11 +69,12 @@ impl Values {
 impl Step {
     /// Runs the operation as the caller of `outer` would.
     pub(crate) async fn run(&self, transaction: &Transaction, outer: &Call) -> Finished<'_> {
+        let precondition = |token| Arc::new(Precondition::new(token).restoring(self.restored_version));
         let call = Call {
             event_id: operation::call_uuid(),
             // Only the id of the whole call reaches the log.
             attempt: RequestId(operation::call_uuid().into_bytes()).into(),
-            precondition: self.if_match.as_deref().map(|token| Arc::new(Precondition::new(token))),
+            precondition: self.if_match.as_deref().map(precondition),
             details: Details::staged(),
             ..outer.clone()
         };

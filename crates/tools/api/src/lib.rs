@@ -5,6 +5,7 @@
 
 pub mod audit_loss;
 mod call;
+mod change_id;
 mod condition;
 mod error;
 mod pages;
@@ -13,6 +14,7 @@ mod tests;
 mod transport;
 
 pub use call::{call, call_if, decode, encode, required};
+pub use change_id::change_id;
 pub use condition::Condition;
 pub use error::{CallError, rejected};
 pub use pages::{List, Pages, pages};

@@ -9,13 +9,14 @@
 
 mod apply;
 
+use crate::earlier_value::{self, VersionKey};
 use crate::parameter::{public_version, stored_type};
 use crate::parameter_name::ParameterName;
 use crate::parameter_policy::InlinePolicy;
 use crate::secure_string::DEFAULT_KEY;
 use crate::service_setting::DEFAULT_TIER;
 use crate::tables::state::{Inherited, InlinePolicies, PutParameterCommand};
-use crate::tables::{ParameterType, VersionRecord, parameter_row};
+use crate::tables::{ParameterRecord, ParameterType, VersionRecord, parameter_row};
 use crate::tier::RequestedTier;
 use crate::value::{PatternCache, PatternSource};
 use crate::{Ssm, SsmError, data_type, history, parameter_policy, tier, value};
@@ -70,7 +71,7 @@ struct ResolvedRequest {
     permit: Permit,
     r#type: ParameterType,
     /// The key of a SecureString. The default is the key of the overwritten version.
-    key_id: String,
+    key: VersionKey,
     advanced: bool,
     /// Intelligent-Tiering selects the tier.
     intelligent: bool,
@@ -166,8 +167,9 @@ impl ValidRequest {
             return Err(SsmError::ParameterAlreadyExists);
         }
 
+        let r#type = self.resolve_type(parameter.as_ref().and_then(|parameter| parameter.newest.as_ref()))?;
+        let selected_key = self.selected_key(view, call, parameter.as_ref(), r#type)?;
         let existing = parameter.and_then(|parameter| parameter.newest);
-        let r#type = self.resolve_type(existing.as_ref())?;
         let default_tier = if self.tier == RequestedTier::Unspecified { DEFAULT_TIER.value(view, account) } else { "" };
         let requested = self.tier.or(default_tier);
         let kept_data_type = existing.as_ref().map(|existing| existing.data_type.clone()).unwrap_or_default();
@@ -187,8 +189,8 @@ impl ValidRequest {
         }
         self.check_policies(advanced, call.time(view))?;
 
-        let key_id = self.key_id.as_deref().unwrap_or_else(|| inherited_key(existing.as_ref())).to_owned();
-        let inherits_key = r#type == ParameterType::SecureString && self.key_id.is_none();
+        let inherits_key = r#type == ParameterType::SecureString && selected_key.is_none();
+        let key = selected_key.unwrap_or_else(|| VersionKey::named(inherited_key(existing.as_ref())));
 
         let existing_pattern = existing.map(|existing| existing.allowed_pattern).unwrap_or_default();
         match &self.allowed_pattern {
@@ -204,7 +206,23 @@ impl ValidRequest {
             key_id: inherits_key && feature_level::is_reached(view, INHERITED_KEY_LEVEL),
         });
         let intelligent = requested == RequestedTier::Intelligent;
-        Ok(ResolvedRequest { permit, r#type, key_id, advanced, intelligent, default_tier, awaits_image, inherited })
+        Ok(ResolvedRequest { permit, r#type, key, advanced, intelligent, default_tier, awaits_image, inherited })
+    }
+
+    /// Returns the key that the request names, or that a rollback needs.
+    fn selected_key(
+        &self,
+        view: &dyn View,
+        call: &Call,
+        overwritten: Option<&ParameterRecord>,
+        r#type: ParameterType,
+    ) -> Result<Option<VersionKey>, SsmError> {
+        match call.precondition.as_ref().and_then(|precondition| precondition.restored_version) {
+            Some(number) => {
+                earlier_value::key(view, call, overwritten.ok_or(SsmError::ParameterNotFound)?, number, r#type)
+            }
+            None => Ok(self.key_id.as_deref().map(VersionKey::named)),
+        }
     }
 
     /// Validates the value. Returns true for the id of an image that is validated after the response, as in AWS. That
@@ -259,20 +277,20 @@ impl ValidRequest {
         call: &Call,
         resolved: ResolvedRequest,
     ) -> Result<(Permit, PutParameterCommand, ParameterType), SsmError> {
-        let ResolvedRequest { permit, r#type, key_id, advanced, intelligent, default_tier, awaits_image, inherited } =
+        let ResolvedRequest { permit, r#type, key, advanced, intelligent, default_tier, awaits_image, inherited } =
             resolved;
         let arn = self.name.arn(&call.region, &call.caller.account);
         let (value, key_id) = if r#type == ParameterType::SecureString {
             // Boxed for the same reason as in [`Ssm::value`].
             let encrypting = Box::pin(async {
-                let view = ssm.view_with_key(call, &key_id, &permit, self.needs_read_barrier()).await?;
+                let view = ssm.view_with_key(call, &key.encrypting, &permit, self.needs_read_barrier()).await?;
                 if call.precondition.is_some() {
                     // The condition can cover the key, whose alias may have moved since the decision.
                     self.resolve(ssm, &*view, call)?;
                 }
-                ssm.encrypt(&*view, call, &arn, &key_id, &self.value, advanced).await
+                ssm.encrypt(&*view, call, &arn, &key.encrypting, &self.value, advanced).await
             });
-            (encrypting.await?, key_id)
+            (encrypting.await?, key.recorded)
         } else {
             (self.value.clone().into_bytes(), String::new())
         };

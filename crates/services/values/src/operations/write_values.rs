@@ -12,7 +12,7 @@ use prost::Message as _;
 use proto::Encoded;
 use proto::ssm::v1::PutParameterResponse;
 use proto::values::v1::{Write, WriteResult, WriteValuesRequest, WriteValuesResponse};
-use state_machine::{cluster, deduplication, feature_level};
+use state_machine::{Replica as _, cluster, deduplication, feature_level};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -51,7 +51,9 @@ pub(crate) async fn run(
 }
 
 fn parse(values: &Values, write: Write, number: usize) -> Result<Step, Fault> {
+    let restored_version = restored_version(&write, number)?;
     let named = [
+        write.roll_back_parameter.map(|request| values.step(&request)),
         write.put_parameter.map(|request| values.step(&request)),
         write.delete_parameter.map(|request| values.step(&request)),
         write.add_tags_to_resource.map(|request| values.step(&request)),
@@ -85,7 +87,17 @@ fn parse(values: &Values, write: Write, number: usize) -> Result<Step, Fault> {
         return Err(ValuesError::InvalidToken { number, operation: step.operation }.into());
     }
     step.if_match = write.if_match;
+    step.restored_version = restored_version;
     Ok(step)
+}
+
+/// RollBackParameter is an operation of its own, so that an older node rejects it. That would ignore a new member of PutParameter.
+fn restored_version(write: &Write, number: usize) -> Result<Option<u64>, ValuesError> {
+    match (&write.roll_back_parameter, write.restored_version.map(u64::try_from)) {
+        (None, None) => Ok(None),
+        (Some(request), Some(Ok(version))) if write.if_match.is_some() && request.key_id.is_none() => Ok(Some(version)),
+        _ => Err(ValuesError::InvalidRollback { number }),
+    }
 }
 
 /// The steps of one call.
@@ -135,7 +147,24 @@ impl<'a> Writer<'a> {
             self.values.record(&finished, finished.outcome.as_ref().ok().filter(|_| is_own), None)?;
             finished.call.details.run_deferred()?;
         }
-        Ok(response)
+        Ok(self.with_change_id(response).await)
+    }
+
+    /// The id depends on the time of the log entry, so it cannot be a part of the response that the entry has.
+    async fn with_change_id(&self, mut response: WriteValuesResponse) -> WriteValuesResponse {
+        if response.results.iter().all(|result| result.version.is_none()) {
+            return response;
+        }
+
+        let replica = &self.values.transactions;
+        let id = self.call.attempt.id;
+        let mut applied_at = deduplication::applied_at(&*replica.local(), id);
+        // A follower may not have applied the entry yet. The write has succeeded, even if this read fails.
+        if applied_at.is_none() {
+            applied_at = replica.read().await.ok().and_then(|view| deduplication::applied_at(&*view, id));
+        }
+        response.change_id = applied_at.map(|at| api::change_id(at.as_millis().cast_signed(), &self.call.caller.arn));
+        response
     }
 
     /// Runs every step, also after one has failed. Only those that fail are recorded.
@@ -162,7 +191,7 @@ impl<'a> Writer<'a> {
         for step in self.steps {
             self.values.record(&step.run(transaction, self.call).await, None, None)?;
         }
-        Ok(response)
+        Ok(self.with_change_id(response).await)
     }
 
     /// Runs a step. Fails if the call cannot go on, whatever its other steps are.
