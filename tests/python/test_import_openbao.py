@@ -65,6 +65,17 @@ def test_every_page_is_imported(bao, unique, version, tmp_path):
     assert sorted(secret["Name"].removeprefix(f"{unique}/") for secret in listed) == names
 
 
+def test_a_namespace_that_would_be_ignored_is_rejected(bao, unique, tmp_path):
+    bao.secrets.kv.v2.create_or_update_secret(unique, {"password": "of the root namespace"})
+    inherited = {name: value for name, value in os.environ.items() if not name.startswith(("VAULT_", "BAO_"))}
+    login = {"VAULT_ADDR": bao.url, "VAULT_TOKEN": "root", "BAO_NAMESPACE": "team"}
+    environment = {**inherited, "AWS_ENDPOINT_URL": ENDPOINT, "AWS_REGION": REGION, **login}
+    command = [PROGRAM, "import", "--from-vault", f"secret/{unique}", "--state", tmp_path / "state"]
+    done = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=SECONDS_MAX)
+    assert done.returncode == 1 and "BAO_NAMESPACE" in done.stderr and "VAULT_NAMESPACE" in done.stderr
+    assert make_client("secretsmanager").list_secrets(Filters=[{"Key": "name", "Values": [unique]}])["SecretList"] == []
+
+
 def test_the_record_tells_a_change_in_vault_from_one_here(bao, unique, tmp_path):
     here = make_client("secretsmanager")
     environment = {**os.environ, "AWS_ENDPOINT_URL": ENDPOINT, "AWS_REGION": REGION, "BAO_ADDR": bao.url, "BAO_TOKEN": "root"}

@@ -73,7 +73,7 @@ fn check_warnings(text: &str) {
     let Ok(values) = read(&text, None) else { return };
 
     if warnings.is_empty() {
-        for dialect in Dialect::ALL {
+        for dialect in Dialect::QUOTING {
             // A program that rejects the file tells its user so.
             let Ok(in_dialect) = read(&text, Some(dialect)) else { continue };
             assert_eq!(in_dialect, values, "{dialect:?} differs without a warning");

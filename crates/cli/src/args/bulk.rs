@@ -38,8 +38,8 @@ pub struct ImportValues {
     pub path: String,
     /// The file, or - for standard input. Its content determines the format.
     pub file: PathBuf,
-    /// Reads a .env file as this program does: a shell, npm's dotenv, python-dotenv, Docker Compose or chamber. Without it, nothing is
-    /// expanded, and a warning names the lines that they read differently.
+    /// Reads a .env file as this program does: a shell, npm's dotenv, python-dotenv, Docker Compose or chamber. With `bare`, quotes
+    /// are part of a value. Without it, nothing is expanded, and a warning names the lines that they read differently.
     #[arg(long, value_parser = dialect())]
     pub dialect: Option<Dialect>,
     /// The type of new parameters. The default is SecureString. Those that exist keep their type.
@@ -59,8 +59,8 @@ pub struct ExportValues {
     /// The format of the file.
     #[arg(short = 'o', long, alias = "output", value_enum, default_value = "env")]
     pub format: ExportFormat,
-    /// Quotes a .env file for this program: a shell, npm's dotenv, python-dotenv, Docker Compose or chamber. Without it, names keep
-    /// their dots and hyphens, and a warning names the lines that one of them would misread.
+    /// Quotes a .env file for this program: a shell, npm's dotenv, python-dotenv, Docker Compose or chamber. `bare` has no quotes,
+    /// for kubectl and `docker run`. Without it, names keep their dots and hyphens, and a warning names the lines that one of them would misread.
     #[arg(long, value_parser = dialect())]
     pub dialect: Option<Dialect>,
     /// Replaces this file atomically, instead of printing. A new one has the mode 0600.

@@ -40,7 +40,7 @@ export async function bulkPage(room, job, query) {
 /** @type {(label: string, name: string, value: string, hint?: string) => HTMLElement} */
 export const pathField = (label, name, value, hint) => field(label, name, { required: true, value, class: 'mono', hint });
 
-const DIALECTS = [['', 'None'], ['sh', 'A shell'], ['node', "npm's dotenv"], ['python', 'python-dotenv'], ['compose', 'Docker Compose'], ['chamber', 'chamber']];
+const DIALECTS = [['', 'None'], ['sh', 'A shell'], ['node', "npm's dotenv"], ['python', 'python-dotenv'], ['compose', 'Docker Compose'], ['chamber', 'chamber'], ['bare', 'kubectl or docker run']];
 
 /** @type {(hint: string) => ReturnType<typeof field>} */
 export const dialectField = (hint) => field('Dialect of .env', 'dialect', { options: DIALECTS, hint });

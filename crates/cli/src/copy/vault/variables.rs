@@ -42,12 +42,26 @@ pub fn headers() -> Result<HeaderMap> {
     headers.insert("x-vault-token", token);
     // Vault's agent and proxy can require this header.
     headers.insert("x-vault-request", HeaderValue::from_static("true"));
-    if let Some(namespace) = setting("NAMESPACE") {
+    if let Some(namespace) = namespace()? {
         let namespace =
             HeaderValue::from_bytes(namespace.as_bytes()).context("VAULT_NAMESPACE has invalid characters")?;
         headers.insert("x-vault-namespace", namespace);
     }
     Ok(headers)
+}
+
+/// Another namespace than the user means can have secrets with the same paths.
+fn namespace() -> Result<Option<String>> {
+    let used = setting("NAMESPACE");
+    if let Some(of_bao) = variable("BAO_NAMESPACE") {
+        let used = used.as_deref().unwrap_or_default();
+        ensure!(
+            of_bao.trim_matches('/') == used.trim_matches('/'),
+            "BAO_NAMESPACE is {of_bao:?}, but with VAULT_ADDR only VAULT_NAMESPACE counts, which is {used:?}. \
+             Set BAO_ADDR, or make both the same"
+        );
+    }
+    Ok(used)
 }
 
 fn token() -> Result<String> {

@@ -31,6 +31,13 @@ pub fn infisical(root: &Node) -> Result<Option<Vec<Setting>>> {
             let text = item.get(name).and_then(Node::text).map(str::to_owned);
             text.with_context(|| format!("line {}: an item has no \"{name}\"", item.line))
         };
+        ensure!(
+            item.get("type").and_then(Node::text) != Some("personal"),
+            "line {}: {} is one person's override, not the team's value. Export again with \
+             `infisical export --format=json --secret-overriding=false`",
+            item.line,
+            field("key")?
+        );
         Ok(Setting { line: item.line, name: field("key")?, value: field("value")?, value_type: None })
     };
     items.iter().map(setting).collect::<Result<_>>().map(Some)

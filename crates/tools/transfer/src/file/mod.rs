@@ -71,7 +71,7 @@ pub fn parse_up_to(text: &str, layout: Layout, dialect: Option<Dialect>, setting
 /// Returns the dialects that can read a file. They are a hint for one that [`parse_up_to`] has rejected without a dialect.
 pub fn readers(text: &str, layout: Layout, settings_max: usize) -> Vec<Dialect> {
     let can_read = |dialect: &Dialect| parse_up_to(text, layout, Some(*dialect), settings_max).is_ok();
-    Dialect::ALL.into_iter().filter(can_read).collect()
+    Dialect::QUOTING.into_iter().filter(can_read).collect()
 }
 
 /// Names the lines of a `.env` file that some dialect reads differently than [`parse`] does without one.

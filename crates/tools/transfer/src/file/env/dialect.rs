@@ -2,7 +2,7 @@
 
 use super::reference::Earlier;
 use super::syntax::{Assignment, next_line};
-use super::{compose, node, plain, python, sh};
+use super::{bare, compose, node, plain, python, sh};
 use anyhow::Result;
 
 /// Follows an assignment that is tried alone. A quote that could swallow the later lines of a file swallows these.
@@ -21,11 +21,15 @@ pub enum Dialect {
     Compose,
     /// The output of `chamber export --format dotenv`.
     Chamber,
+    /// `kubectl --from-env-file` and `docker run --env-file`, which know no quotes.
+    Bare,
 }
 
 impl Dialect {
     /// In the order of messages.
-    pub const ALL: [Self; 5] = [Self::Sh, Self::Node, Self::Python, Self::Compose, Self::Chamber];
+    pub const ALL: [Self; 6] = [Self::Sh, Self::Node, Self::Python, Self::Compose, Self::Chamber, Self::Bare];
+    /// Those that warnings and hints consider. [`Self::Bare`] accepts nearly every file, and differs in every line with quotes.
+    pub const QUOTING: [Self; 5] = [Self::Sh, Self::Node, Self::Python, Self::Compose, Self::Chamber];
 
     /// Its name as the value of `--dialect`.
     pub fn name(self) -> &'static str {
@@ -35,6 +39,7 @@ impl Dialect {
             Self::Python => "python",
             Self::Compose => "compose",
             Self::Chamber => "chamber",
+            Self::Bare => "bare",
         }
     }
 
@@ -58,6 +63,7 @@ pub fn read<'a>(dialect: Option<Dialect>, text: &'a str, earlier: &Earlier<'_>) 
         Some(Dialect::Python) => python::read(text, earlier),
         Some(Dialect::Compose) => compose::read(text, earlier),
         Some(Dialect::Chamber) => plain::read_chamber(text),
+        Some(Dialect::Bare) => bare::read(text),
     }
 }
 
@@ -69,5 +75,5 @@ pub fn reads_as(dialect: Option<Dialect>, assignment: &str, value: &str) -> bool
 
 /// Returns the dialects that reject the assignment, or read another value from it.
 pub fn disagreeing(assignment: &str, value: &str) -> Vec<Dialect> {
-    Dialect::ALL.into_iter().filter(|dialect| !reads_as(Some(*dialect), assignment, value)).collect()
+    Dialect::QUOTING.into_iter().filter(|dialect| !reads_as(Some(*dialect), assignment, value)).collect()
 }

@@ -3,6 +3,7 @@
 //! The readers also choose how a value is written, and find the lines that programs disagree on. A reference expands only to an earlier
 //! setting of the file, never to a variable of this process. `tests/python/test_env_dialects.py` compares them with the real programs.
 
+mod bare;
 mod compose;
 mod dialect;
 mod node;
