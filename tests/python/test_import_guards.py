@@ -460,3 +460,19 @@ def test_the_tags_of_a_stack_are_named_as_not_carried(source, unique):
 
 def test_a_mirror_that_selects_nothing_warns(source, unique):
     assert f"warning: the source has no secret at {unique}" in run(source, "mirror", "--once", "--secrets", unique).stderr
+
+
+@pytest.mark.parametrize("has_record", [True, False])
+def test_a_new_value_conflicts_with_a_tag_that_the_source_has_lost(source, unique, tmp_path, has_record):
+    theirs = source.client("secretsmanager")
+    theirs.create_secret(Name=unique, SecretString="old", Tags=[{"Key": "admits", "Value": "eve"}])
+    source.copy("--secrets", unique, "--state", tmp_path / "first")
+    theirs.untag_resource(SecretId=unique, TagKeys=["admits"])
+    words = ["import", "--from-aws", "--secrets", unique, "--state", tmp_path / ("first" if has_record else "second")]
+    assert run(source, *words).returncode == 0
+
+    theirs.put_secret_value(SecretId=unique, SecretString="new")
+    for options, code, expected in ([], 1, "old"), (["--overwrite"], 0, "new"):
+        done = run(source, *words, *options)
+        assert done.returncode == code and 'tag "admits"' in done.stderr
+        assert ours("secretsmanager").get_secret_value(SecretId=unique)["SecretString"] == expected

@@ -25,10 +25,24 @@ pub enum Note {
         /// That of the destination.
         membership: Membership,
     },
-    /// No move carries the policies of users and roles, or resource shares.
+    /// Copies have the customer managed key of their sources. Its policy can test a value's ARN, which is in the encryption context.
+    KeyPolicy {
+        /// Its id, ARN or alias.
+        key: String,
+        /// The full names of the copies.
+        names: Vec<String>,
+    },
+    /// Values exist, so an option for new ones does not apply to them.
+    OptionIgnored {
+        /// `type` or `key`.
+        option: &'static str,
+        /// Their full names.
+        names: Vec<String>,
+    },
+    /// A job has stored its values, and could not read the unchanged ones again, for this reason.
+    Unverified(String),
+    /// No import from another server carries the policies of users and roles, or resource shares.
     IdentityPolicies,
-    /// `copy` carries only current versions.
-    Labels,
     /// Vault's policies have no counterpart.
     VaultPolicies,
     /// The caller may not describe the source's parameters.
@@ -91,12 +105,35 @@ pub enum Fate {
     ReplacedUnseen,
     /// The source has lost it, and the copy keeps it.
     Kept,
+    /// Only the copy has it, perhaps from an earlier import, and keeps it with its new value.
+    OnlyHere,
+    /// The source has none, and the caller may not read the copy's, which gets a new value.
+    KeptUnseen,
+    /// A rollback cannot compare it between two versions.
+    NotCompared,
 }
 
 impl Note {
     /// True if it says what a write does to a guard. Any other note stays true from one run to the next.
     pub fn is_about_a_write(&self) -> bool {
-        matches!(self, Self::Guard { fate: Fate::Removed | Fate::Replaced | Fate::ReplacedUnseen, .. })
+        use Fate::{KeptUnseen, OnlyHere, Removed, Replaced, ReplacedUnseen};
+        matches!(self, Self::Guard { fate: Removed | Replaced | ReplacedUnseen | OnlyHere | KeptUnseen, .. })
+    }
+
+    /// Takes the names of a note that says the same about other values. Returns false for any other note.
+    pub(crate) fn absorb(&mut self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::KeyPolicy { key, names }, Self::KeyPolicy { key: same, names: more }) if key == same => {
+                names.extend_from_slice(more);
+            }
+            (Self::OptionIgnored { option, names }, Self::OptionIgnored { option: same, names: more })
+                if option == same =>
+            {
+                names.extend_from_slice(more);
+            }
+            _ => return false,
+        }
+        true
     }
 }
 
@@ -110,7 +147,15 @@ impl fmt::Display for Note {
             Self::IdentityPolicies => {
                 "An identity policy is not carried, nor is a resource share. One that names a source may not cover its copy."
             }
-            Self::Labels => "Earlier versions and their labels are not carried.",
+            Self::KeyPolicy { key, names } => &format!(
+                "If the policy of the key {key} denies by name, check that it covers {}.",
+                crate::abridged(names, ", ")
+            ),
+            Self::OptionIgnored { option, names } => &format!(
+                "warning: --{option} applies only to new names. These keep their {option}: {}",
+                crate::abridged(names, ", ")
+            ),
+            Self::Unverified(cause) => &format!("warning: the unchanged values may have changed meanwhile: {cause}"),
             Self::VaultPolicies => {
                 "A policy of Vault is not carried. The cluster's policies alone decide who can read a copy."
             }
@@ -159,15 +204,20 @@ fn describe_organization(named: &[String], membership: &Membership) -> String {
     )
 }
 
+impl fmt::Display for GuardName {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Key(Some(key)) => write!(formatter, "own KMS key {key}"),
+            Self::Key(None) => formatter.write_str("key"),
+            Self::Tag(Some(key)) => write!(formatter, "tag {key:?}"),
+            Self::Tag(None) => formatter.write_str("tags"),
+            Self::Policy => formatter.write_str("resource policy"),
+            Self::Type => formatter.write_str("type SecureString"),
+        }
+    }
+}
+
 fn describe(guard: &GuardName, fate: Fate) -> String {
-    let guard = match guard {
-        GuardName::Key(Some(key)) => format!("own KMS key {key}"),
-        GuardName::Key(None) => "key".to_owned(),
-        GuardName::Tag(Some(key)) => format!("tag {key:?}"),
-        GuardName::Tag(None) => "tags".to_owned(),
-        GuardName::Policy => "resource policy".to_owned(),
-        GuardName::Type => "type SecureString".to_owned(),
-    };
     match fate {
         Fate::NotCarried => format!("its {guard} is not carried, so a Deny that depends on it does not cover the copy"),
         Fate::Unseen => format!("cannot see the source's {guard}. What is not seen is not carried"),
@@ -179,5 +229,12 @@ fn describe(guard: &GuardName, fate: Fate) -> String {
         Fate::Replaced => format!("the copy's {guard} is not carried over: it is replaced"),
         Fate::ReplacedUnseen => format!("cannot see the copy's {guard}, over which the source's is written"),
         Fate::Kept => format!("the removal of its {guard} is not carried: the copy keeps it"),
+        Fate::OnlyHere => {
+            format!("the copy keeps its {guard}, which the source lacks. That may admit a reader to the new value")
+        }
+        Fate::KeptUnseen => format!("cannot see whether the copy keeps a {guard} that the source has lost"),
+        Fate::NotCompared => {
+            format!("cannot see whether the earlier version has another {guard}, which would no longer guard its value")
+        }
     }
 }

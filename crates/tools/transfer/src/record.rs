@@ -2,7 +2,7 @@
 
 use crate::resource::{History, Resource};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The records of one account and Region of a destination, by the origin, kind and name of each value.
 pub type Records = BTreeMap<String, Record>;
@@ -32,6 +32,10 @@ pub struct Record {
     /// The digest of a secret's description.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) description: Option<String>,
+    /// The guards that only the copy has, and that nothing shows to have been added there: `policy`, or `tag` and a key. Without this
+    /// list, a record that is rebuilt would vouch for them.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub(crate) unexplained: BTreeSet<String>,
 }
 
 /// Returns the key in [`Records`] for the copy of a source.

@@ -11,6 +11,8 @@ use std::collections::BTreeMap;
 pub const CURRENT: &str = "AWSCURRENT";
 /// The staging label of the version that was current before.
 pub const PREVIOUS: &str = "AWSPREVIOUS";
+/// The tag of every copy that a mirror makes. Its value names the source. The mirror deletes what has it and is not in that source.
+pub(crate) const MIRROR_TAG_KEY: &str = "lockstep:mirror";
 
 /// The service that holds a value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -1,6 +1,7 @@
 //! The reasons for which the planner leaves a copy alone.
 
 use super::PolicyError;
+use crate::GuardName;
 use std::fmt;
 
 /// Why nothing is written to a copy. Its text follows the name of the value.
@@ -44,6 +45,8 @@ pub enum Difference {
     Tag(String),
     /// The tag with this key is missing.
     MissingTag(String),
+    /// Only the copy has this tag or policy, and the source has a new value.
+    Leftover(GuardName),
     /// This label is on another version, or is missing.
     Label(String),
     /// The caller may not read this guard of the copy, such as its `tags`.
@@ -72,6 +75,9 @@ impl fmt::Display for Conflict {
             Difference::Policy => write!(formatter, "has another resource policy here, or none"),
             Difference::Tag(key) => write!(formatter, "has another value of the tag {key:?} here"),
             Difference::MissingTag(key) => write!(formatter, "lacks the tag {key:?} here"),
+            Difference::Leftover(guard) => {
+                write!(formatter, "has a new value in the source, which lacks the {guard} that it has here")
+            }
             Difference::Label(label) => {
                 write!(formatter, "has the label {label:?} on another version here, or on none")
             }

@@ -14,6 +14,8 @@ pub(super) struct Choice {
     pub is_moved: bool,
     /// The customer managed key that the copy has now.
     pub present: Option<String>,
+    /// The source's customer managed key, if the copy's new versions have it too.
+    pub shared: Option<String>,
 }
 
 pub(super) fn choose(
@@ -32,11 +34,12 @@ pub(super) fn choose(
     };
 
     if let Guard::Known(Some(key)) = wanted {
+        let shared = Some(key.clone());
         if !has_key {
-            return Ok(Choice { named: Some(key.clone()), is_moved: false, present });
+            return Ok(Choice { named: Some(key.clone()), is_moved: false, present, shared });
         }
         if present.as_deref().is_some_and(|present| present == key || is_same(present, key)) {
-            return Ok(Choice { named: None, is_moved: false, present });
+            return Ok(Choice { named: None, is_moved: false, present, shared });
         }
 
         match seen {
@@ -46,19 +49,21 @@ pub(super) fn choose(
         if seen.is_none() {
             planner.note(GuardName::Key(None), Fate::ReplacedUnseen);
         }
-        return Ok(Choice { named: Some(key.clone()), is_moved: true, present });
+        return Ok(Choice { named: Some(key.clone()), is_moved: true, present, shared });
     }
 
     // An import from AWS encrypts every version of a parameter under --key. Other copies keep the key that they have.
     let named = planner.mode.key.clone().filter(|_| !has_key || history == History::Numbered);
+    let mut shared = None;
     match wanted {
-        Guard::NotCarried(Some(key)) if !named.as_ref().or(present.as_ref()).is_some_and(|own| is_same(own, key)) => {
-            planner.note(GuardName::Key(Some(key.clone())), Fate::NotCarried);
+        Guard::NotCarried(Some(key)) if named.as_ref().or(present.as_ref()).is_some_and(|own| is_same(own, key)) => {
+            shared = Some(key.clone());
         }
+        Guard::NotCarried(Some(key)) => planner.note(GuardName::Key(Some(key.clone())), Fate::NotCarried),
         Guard::CannotSee => planner.note(GuardName::Key(None), Fate::Unseen),
-        Guard::Known(_) | Guard::NotCarried(_) | Guard::NotApplicable => {}
+        Guard::Known(_) | Guard::NotCarried(None) | Guard::NotApplicable => {}
     }
-    Ok(Choice { named, is_moved: false, present })
+    Ok(Choice { named, is_moved: false, present, shared })
 }
 
 impl Choice {
@@ -75,7 +80,7 @@ impl Choice {
 
 /// True if both certainly name one key. An alias can name another key in each account, and each replica of a multi-Region key has a
 /// policy of its own.
-fn is_same(one: &str, other: &str) -> bool {
+pub(crate) fn is_same(one: &str, other: &str) -> bool {
     if one.contains("alias/") || other.contains("alias/") {
         return false;
     }

@@ -4,6 +4,7 @@
 
 mod conflict;
 mod key;
+mod leftover;
 mod mode;
 mod numbered;
 mod own_arn;
@@ -20,6 +21,7 @@ pub mod vault;
 mod write;
 
 pub use conflict::{Conflict, Difference};
+pub(crate) use key::is_same as is_same_key;
 pub use mode::{Differences, Home, Mode};
 pub use own_arn::PolicyError;
 pub use planner::plan;

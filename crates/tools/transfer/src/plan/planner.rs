@@ -13,12 +13,16 @@ use crate::{Kind, Note};
 /// The state of the decisions on one copy.
 pub(super) struct Planner<'a> {
     pub mode: &'a Mode,
+    /// That of the source.
+    pub history: History,
     /// The copy, if it exists.
     pub present: Option<&'a Resource>,
     /// What the last import has left in the copy.
     pub record: Option<&'a Record>,
     /// What this one leaves there.
     pub next: Record,
+    /// The guards that only the copy has, and that may have come from the source.
+    pub leftovers: Vec<(GuardName, Fate)>,
     pub plan: Plan,
 }
 
@@ -64,7 +68,15 @@ pub fn plan(wanted: &Resource, present: Option<&Resource>, records: &Records, mo
 
     let record_key = record::key(wanted);
     let record = records.get(&record_key);
-    let mut planner = Planner { mode, present, record, next: Record::default(), plan: Plan::new(*kind, name) };
+    let mut planner = Planner {
+        mode,
+        history: *history,
+        present,
+        record,
+        next: Record::default(),
+        leftovers: Vec::new(),
+        plan: Plan::new(*kind, name),
+    };
     if matches!(history, History::Vault { .. }) && versions.is_empty() {
         return super::vault::check_deleted(&planner, *history).map(|()| planner.plan);
     }
@@ -81,13 +93,18 @@ pub fn plan(wanted: &Resource, present: Option<&Resource>, records: &Records, mo
 
     let description = description.as_deref();
     let wanted = Wanted { history: *history, versions, description, parameter_policies: parameter_policies.as_deref() };
+    let shared_key = guards.key.shared.clone();
     planner.plan.tags = guards.tags.set.len();
     planner.plan.writes = match kind {
         Kind::Parameter => parameter::writes(&mut planner, &wanted, guards)?,
         Kind::Secret => secret::writes(&mut planner, &wanted, guards)?,
     };
+    planner.check_leftovers()?;
 
     let Planner { next, mut plan, .. } = planner;
+    if let Some(key) = shared_key.filter(|_| plan.versions() > 0) {
+        plan.notes.push(Note::KeyPolicy { key, names: vec![name.clone()] });
+    }
     if present.is_some_and(|present| present.is_replicated) {
         plan.delivery = Delivery::SingleCalls;
     }
@@ -152,7 +169,7 @@ impl<'a> Planner<'a> {
     }
 
     pub fn note(&mut self, guard: GuardName, fate: Fate) {
-        self.plan.notes.push(Note::Guard { subject: self.plan.subject(), guard, fate });
+        self.plan.note(guard, fate);
     }
 
     /// Returns a guard of the copy. `None` if it was not read. A copy that does not exist has `absent`.

@@ -144,24 +144,33 @@ fn check_replacement(planner: &mut Planner<'_>, original: &str, target: &Target<
 
 /// Returns the write that deletes the policy of a mirror's secret whose source has none.
 fn removal(planner: &mut Planner<'_>, target: &Target<'_>) -> Option<Write> {
-    let own = target.policies.and_then(<[Policy]>::first).map(|present| target.digest(&present.document));
     if !planner.reverts() || planner.plan.kind == Kind::Parameter {
         // An import needs no permission to delete a policy.
-        if own.is_some() && planner.record.is_some_and(|record| record.policy == own) {
-            planner.note(GuardName::Policy, Fate::Kept);
-            planner.next.policy = own;
-        }
+        keep(planner, target);
         return None;
     }
 
-    match (target.policies, own) {
-        (None, _) => planner.note(GuardName::Policy, Fate::ReplacedUnseen),
-        (Some(_), Some(_)) => planner.note(GuardName::Policy, Fate::Removed),
-        (Some(_), None) => return None,
+    match target.policies {
+        None => planner.note(GuardName::Policy, Fate::ReplacedUnseen),
+        Some([]) => return None,
+        Some(_) => planner.note(GuardName::Policy, Fate::Removed),
     }
     let request =
         secrets::DeleteResourcePolicyRequest { secret_id: Some(planner.plan.name.clone()), policy_name: None };
     Some(Write::new("removed policy", request).when(target.condition()))
+}
+
+/// Leaves the copy the policy that it may have, although its source has none.
+fn keep(planner: &mut Planner<'_>, target: &Target<'_>) {
+    match (target.policies, planner.record.and_then(|record| record.policy.clone())) {
+        (Some([]), _) => {}
+        (_, Some(imported)) => {
+            planner.keep_imported(GuardName::Policy);
+            planner.next.policy = Some(imported);
+        }
+        (Some(_), None) => planner.keep_other(GuardName::Policy, Fate::OnlyHere),
+        (None, None) => planner.keep_other(GuardName::Policy, Fate::KeptUnseen),
+    }
 }
 
 impl Target<'_> {

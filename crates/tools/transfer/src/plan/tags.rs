@@ -8,7 +8,7 @@ use crate::Kind;
 use crate::limits::TAGS_MAX;
 use crate::note::{Fate, GuardName};
 use crate::record::digest;
-use crate::resource::{Guard, Tags};
+use crate::resource::{Guard, MIRROR_TAG_KEY, Tags};
 use proto::secretsmanager::v1::{TagResourceRequest, UntagResourceRequest};
 use proto::ssm::v1::{AddTagsToResourceRequest, RemoveTagsFromResourceRequest, ResourceTypeForTagging};
 
@@ -25,7 +25,18 @@ pub(super) struct Changes {
 
 pub(super) fn compare(planner: &mut Planner<'_>, wanted: &Guard<Tags>) -> Result<Changes, Conflict> {
     let present = planner.guard(|copy| &copy.tags, &NO_TAGS);
-    match (wanted, present) {
+
+    // A mirror would take any other copy with its tag for its own, and delete it.
+    let mut wanted = wanted.clone();
+    if let Guard::Known(tags) = &mut wanted
+        && !planner.reverts()
+        && let Some(mark) = tags.remove(MIRROR_TAG_KEY)
+        && present.and_then(|present| present.get(MIRROR_TAG_KEY)) != Some(&mark)
+    {
+        planner.note(GuardName::Tag(Some(MIRROR_TAG_KEY.to_owned())), Fate::NotCarried);
+    }
+
+    match (&wanted, present) {
         (Guard::Known(wanted), Some(present)) => return carry(planner, wanted, present),
         (Guard::Known(wanted), None) if !wanted.is_empty() => {
             planner.check_overwrites(Difference::Unseen("tags"))?;
@@ -62,14 +73,17 @@ fn carry(planner: &mut Planner<'_>, wanted: &Tags, present: &Tags) -> Result<Cha
         changes.set.insert(key.clone(), value.clone());
     }
 
-    for (key, value) in present.iter().filter(|(key, _)| !wanted.contains_key(*key)) {
+    for key in present.keys().filter(|key| !wanted.contains_key(*key)) {
+        let tag = GuardName::Tag(Some(key.clone()));
         if planner.reverts() {
-            planner.note(GuardName::Tag(Some(key.clone())), Fate::Removed);
+            planner.note(tag, Fate::Removed);
             changes.removed.push(key.clone());
-        } else if recorded.get(key) == Some(&digest(value)) {
+        } else if let Some(imported) = recorded.get(key) {
             // An import needs no permission to remove a tag.
-            planner.note(GuardName::Tag(Some(key.clone())), Fate::Kept);
-            planner.next.tags.insert(key.clone(), digest(value));
+            planner.keep_imported(tag);
+            planner.next.tags.insert(key.clone(), imported.clone());
+        } else if key != MIRROR_TAG_KEY {
+            planner.keep_other(tag, Fate::OnlyHere);
         }
     }
     changes.needs_room = wanted.len() + changes.removed.len() > TAGS_MAX;

@@ -109,6 +109,46 @@ fn a_record_tells_which_side_has_changed() {
 }
 
 #[test]
+fn a_new_value_conflicts_with_a_guard_that_may_be_a_leftover() {
+    const NEWER: &str = "2:AWSCURRENT 1:AWSPREVIOUS";
+    let bare = secret(SOURCE_ARN, "1:AWSCURRENT", "", "");
+    let changed = secret(SOURCE_ARN, NEWER, "", "");
+
+    for (tag, policy, guard) in [("x", "", "tag \"team\""), ("", "x", "resource policy")] {
+        let copy = secret(COPY_ARN, "1:AWSCURRENT", tag, policy);
+        let rebuilt_from = |records: &Records| -> Records {
+            plan(&bare, Some(&copy), records, &mode(Differences::Reject)).unwrap().record.into_iter().collect()
+        };
+        let imported = records_after(&secret(SOURCE_ARN, "1:AWSCURRENT", tag, policy));
+        let outdated = records_after(&secret(SOURCE_ARN, "0:AWSCURRENT", "", ""));
+        let conflict = format!("has a new value in the source, which lacks the {guard} that it has here");
+
+        for records in [Records::new(), rebuilt_from(&Records::new()), rebuilt_from(&imported), imported, outdated] {
+            assert_eq!(outcome(&changed, Some(&copy), &records, Differences::Reject), conflict);
+            let overwritten = plan(&changed, Some(&copy), &records, &mode(Differences::Overwrite)).unwrap();
+            assert_eq!(overwritten.summary(), "1 version");
+            assert!(matches!(&overwritten.notes[..], [note] if note.to_string().contains(guard)));
+        }
+
+        for added_here in [records_after(&bare), rebuilt_from(&records_after(&bare))] {
+            assert_eq!(outcome(&changed, Some(&copy), &added_here, Differences::Reject), "PutSecretValue");
+        }
+    }
+}
+
+#[test]
+fn only_a_mirror_writes_its_tag() {
+    let tags = Guard::Known([("lockstep:mirror".to_owned(), "true".to_owned())].into());
+    let source = Resource { tags, ..parameter("a", "") };
+    let planned = |differences| plan(&source, None, &Records::new(), &mode(differences)).unwrap();
+    assert_eq!(planned(Differences::Revert).tags, 1);
+
+    let imported = planned(Differences::Overwrite);
+    assert_eq!(imported.tags, 0);
+    assert!(imported.notes[0].to_string().contains("\"lockstep:mirror\" is not carried"));
+}
+
+#[test]
 fn a_record_keeps_what_was_deleted_here() {
     let records = records_after(&parameter("a", "prod"));
     let source = parameter("ab", "prod");

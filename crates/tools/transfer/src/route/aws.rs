@@ -1,10 +1,10 @@
 //! A server with AWS's API as a source. Guards are read after values, so that no value is newer than the guards that it is copied with.
 
 use super::Obstacle;
-use super::listed::{Listed, MIRROR_TAG_KEY};
+use super::listed::Listed;
 use crate::describe::{Described, Reader, parameter, secret};
 use crate::plan::{Differences, Mode, Plan, plan};
-use crate::resource::{CURRENT, Guard, PREVIOUS, Resource, Version};
+use crate::resource::{CURRENT, Guard, MIRROR_TAG_KEY, PREVIOUS, Resource, Version};
 use crate::{Kind, Records};
 use api::Api;
 

@@ -1,10 +1,10 @@
 //! Plans the deletion of a mirror's copy whose source is gone.
 
 use super::aws::Route;
-use super::listed::{Listed, MIRROR_TAG_KEY};
+use super::listed::Listed;
 use crate::describe::{parameter, secret, split_tags};
 use crate::plan::Plan;
-use crate::resource::{Guard, Tags};
+use crate::resource::{Guard, MIRROR_TAG_KEY, Tags};
 use crate::{Kind, ReadError};
 use api::{CallError, Condition};
 use proto::ssm::v1::GetParameterHistoryRequest;

@@ -10,9 +10,6 @@ use api::{Api, CallError};
 use proto::secretsmanager::v1::{ListSecretsRequest, SecretListEntry};
 use proto::ssm::v1::{DescribeParametersRequest, ParameterMetadata};
 
-/// The tag of every copy that a mirror makes. Its value names the source.
-pub(super) const MIRROR_TAG_KEY: &str = "lockstep:mirror";
-
 /// An entry of a list. It has no value. Two are equal if nothing that the list shows has changed.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Listed {
