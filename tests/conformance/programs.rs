@@ -110,6 +110,11 @@ fn commands_change_a_folder_as_a_unit() -> Result<()> {
 }
 
 #[test]
+fn rollbacks_renames_and_copies_keep_or_name_the_key() -> Result<()> {
+    conform_in_dev("test_kept_guards.py", &Dev::start_with(&["--account", tests::ACCOUNT])?)
+}
+
+#[test]
 fn the_console_edits_conditionally_and_moves_many_values() -> Result<()> {
     let dev = Dev::start_with(&["--nodes", "1", "--account", tests::ACCOUNT])?;
     conform_in_dev("test_console_jobs.py", &dev)

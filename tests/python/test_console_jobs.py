@@ -199,6 +199,22 @@ def test_a_rollback_does_not_store_a_secure_string_unencrypted(user, unique):
     assert ssm.get_parameter(Name=unique)["Parameter"]["Value"] == "plain"
 
 
+@pytest.mark.parametrize("is_other_key", [False, True])
+def test_a_rollback_keeps_the_key_of_its_value(user, unique, is_other_key):
+    strict, other = (kms.create_key()["KeyMetadata"]["Arn"] for _ in range(2))
+    put(unique, "first", KeyId=strict)
+    put(unique, "second", KeyId=other if is_other_key else "alias/aws/ssm")
+    user.open(f"parameters/{unique}")
+    user.press("Roll back…")
+    user.finish("Review changes", "dialog")
+    if is_other_key:
+        assert "another customer managed key" in user.finish("Save as a new version", "dialog")
+    else:
+        user.submit("Save as a new version")
+    newest = ssm.get_parameter_history(Name=unique, WithDecryption=True)["Parameters"][-1]
+    assert (newest["Value"], newest["KeyId"]) == (("second", other) if is_other_key else ("first", strict))
+
+
 def test_a_version_has_an_author_and_can_be_destroyed(user, unique):
     leaked = secrets.create_secret(Name=unique, SecretString="leaked")["VersionId"]
     secrets.put_secret_value(SecretId=unique, SecretString="new")

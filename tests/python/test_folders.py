@@ -251,7 +251,7 @@ def test_edit_creates_updates_and_deletes_in_one_write(folder, ssm):
         ('{"a": ""}', "is empty"),
         ('{"/other/a": "hunter2"}', "is not a name"),
         ('{"a": "1", "A": "hunter2"}', "the same variable"),
-        (json.dumps({"a": "hunter2", "b": "x" * 9000}), "/b: ValidationException"),
+        (json.dumps({"a": "hunter2", "b": "x" * 9000}), "/b has more than 8192 characters"),
     ],
     ids=["empty", "string", "duplicate", "list", "empty value", "absolute name", "same variable", "too long"],
 )

@@ -84,6 +84,14 @@ def test_a_source_without_values_deletes_nothing(layout, text, unique):
     assert stored(layout, path) == BEFORE
 
 
+def test_an_empty_setting_stops_a_prune_only_if_its_parameter_exists(unique):
+    store("parameters", f"/{unique}", BEFORE)
+    words = ["parameter", "import", f"/{unique}", "-", "--prune", "--yes", "--overwrite"]
+    assert "cannot become empty" in failure(*words, given=b"port=1\nold=")
+    assert column("action", *words, given=b"port=1\nunused=")["unused"] == "empty"
+    assert parameters(f"/{unique}") == {"port": "1"}
+
+
 def test_a_copy_never_prunes_its_source(unique):
     store("parameters", f"/{unique}", BEFORE)
     assert "part of the source" in failure("parameter", "copy", f"/{unique}/db", f"/{unique}", "--prune", "--yes")

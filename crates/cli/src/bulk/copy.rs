@@ -21,7 +21,7 @@ pub async fn run(kind: Kind, arguments: &CopyValues) -> Result<()> {
     if prune::confirm(&job, &to, &arguments.options).await? == Confirmation::Asked {
         prune::check_same(&job, &plan(&from, &to, &selection, &options).await?)?;
     }
-    report::run(&job, &arguments.options, arguments.shown.output).await
+    report::run(&job, &to, &arguments.options, arguments.shown.output).await
 }
 
 async fn plan<'a>(from: &Place<'_>, to: &Place<'a>, selection: &Selection, options: &Options) -> Result<Job<'a>> {

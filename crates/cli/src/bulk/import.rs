@@ -32,7 +32,7 @@ pub async fn run(kind: Kind, arguments: &ImportValues) -> Result<()> {
     if prune::confirm(&job, &place, &arguments.options).await? == Confirmation::Asked {
         prune::check_same(&job, &plan(&place, &inputs, &options).await?)?;
     }
-    report::run(&job, &arguments.options, arguments.shown.output).await?;
+    report::run(&job, &place, &arguments.options, arguments.shown.output).await?;
 
     let mut kept = job.rows.iter().filter(|row| row.action != Action::Delete);
     if place.layout != Layout::Secrets && kept.any(|row| row.name.contains(char::is_lowercase)) {

@@ -5,7 +5,9 @@ use crate::output::{self, Output};
 use crate::progress;
 use anyhow::Result;
 use serde_json::json;
-use transfer::update::{Action, Existing, Job, Options, Rejection};
+use transfer::describe_change;
+use transfer::place::Place;
+use transfer::update::{Action, Existing, Job, Options, Rejection, Row, Stored};
 
 pub fn options(arguments: &BulkWrite) -> Options {
     let existing = match (arguments.overwrite, arguments.skip_existing) {
@@ -25,20 +27,33 @@ pub fn announce(job: &Job<'_>) -> Result<()> {
     Ok(())
 }
 
-pub async fn run(job: &Job<'_>, arguments: &BulkWrite, form: Output) -> Result<()> {
+pub async fn run(job: &Job<'_>, place: &Place<'_>, arguments: &BulkWrite, form: Output) -> Result<()> {
+    let mut stored = Stored::default();
     if arguments.dry_run {
         warn_of_failures(job).await;
     } else {
         let storing = progress::items("Storing", job.values());
-        let notes = job.run(&|count| storing.inc(count as u64)).await?;
+        stored = job.run(&|count| storing.inc(count as u64)).await?;
         drop(storing);
-        for note in notes.iter().filter(|note| !job.notes.contains(note)) {
+        for note in stored.notes.iter().filter(|note| !job.notes.contains(note)) {
             output::note(&note.to_string());
         }
     }
 
-    let rows = job.rows.iter().map(|row| [json!(row.name), json!(row.action)]).collect();
-    output::print_list(form, ["NAME", "ACTION"], rows)?;
+    if form == Output::Json {
+        let change_id = |row: &Row| stored.change_ids.get(&place.full_name(&row.name));
+        let entry = |row: &Row| json!({"name": row.name, "action": row.action, "change_id": change_id(row)});
+        output::print_json_line(&job.rows.iter().map(entry).collect::<Vec<_>>())?;
+    } else {
+        output::print_list(
+            form,
+            ["NAME", "ACTION"],
+            job.rows.iter().map(|row| [json!(row.name), json!(row.action)]).collect(),
+        )?;
+    }
+    if !arguments.dry_run {
+        output::note(&describe_change(&stored.distinct_change_ids()));
+    }
 
     let count = |wanted: Action| job.rows.iter().filter(|row| row.action == wanted).count();
     let prefix = if arguments.dry_run { "Dry run, nothing was stored: " } else { "" };

@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 use std::process::ExitCode;
 use transfer::plan::{Differences, Home};
 use transfer::route::{Route, list};
-use transfer::{Destination, Kind, Note};
+use transfer::{Destination, Kind, Note, describe_change};
 
 /// Exit code of a dry run that finds differences.
 pub const DIFFERENT: u8 = 3;
@@ -52,6 +52,7 @@ struct Importer<'a> {
     compared: usize,
     different: usize,
     failed: usize,
+    change_ids: Vec<String>,
 }
 
 async fn from_aws(arguments: &Import) -> Result<ExitCode> {
@@ -66,6 +67,7 @@ async fn from_aws(arguments: &Import) -> Result<ExitCode> {
         compared: 0,
         different: 0,
         failed: 0,
+        change_ids: Vec::new(),
     };
 
     let mut listing = Ok(());
@@ -80,9 +82,12 @@ async fn from_aws(arguments: &Import) -> Result<ExitCode> {
     importer.report(sent)?;
     listing?;
 
-    let Importer { listed, compared, different, failed, .. } = importer;
+    let Importer { listed, compared, different, failed, change_ids, .. } = importer;
     if listed.is_empty() {
         note("warning: nothing was selected. Check the Region and the account of the source");
+    }
+    if different > 0 && !arguments.dry_run {
+        note(&describe_change(&change_ids));
     }
     let done = if arguments.dry_run { "differ" } else { "copied" };
     note(&format!("{compared} compared, {different} {done}, {failed} failed"));
@@ -135,6 +140,7 @@ impl Importer<'_> {
                 continue;
             }
             self.different += 1;
+            self.change_ids.extend(sent.change_id.clone().filter(|id| !self.change_ids.contains(id)));
             let action = if self.is_dry { "would copy" } else { "copied" };
             print(&format!("{action} {} ({})", sent.plan.subject(), sent.plan.summary()))?;
         }

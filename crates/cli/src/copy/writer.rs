@@ -3,10 +3,10 @@
 use super::state::State;
 use crate::output::note;
 use api::Api;
-use std::collections::BTreeSet;
-use transfer::plan::{Conflict, Plan};
+use std::collections::{BTreeMap, BTreeSet};
+use transfer::plan::{Conflict, Difference, Plan};
 use transfer::route::Obstacle;
-use transfer::{AfterFailure, Destination, Failure, Note, Outcome, Records, Size, organization};
+use transfer::{AfterFailure, Destination, Failure, Kind, Note, Outcome, Records, Size, organization};
 
 /// How many values are read before their plans are collected.
 pub const VALUES_PER_ROUND: usize = 100;
@@ -31,6 +31,8 @@ pub struct Sent<T> {
     pub plan: Plan,
     /// Always [`Outcome::Done`] in a dry run.
     pub outcome: Outcome,
+    /// That of a parameter's batch, if the destination has returned one.
+    pub change_id: Option<String>,
 }
 
 impl<'a, T> Writer<'a, T> {
@@ -71,13 +73,14 @@ impl<'a, T> Writer<'a, T> {
         let queue = std::mem::take(&mut self.queue);
         let plans: Vec<&Plan> = queue.iter().map(|(_, plan)| plan).collect();
         organization::notes(self.api, &plans).await.into_iter().for_each(|note| self.tell(note));
+        let mut change_ids = BTreeMap::new();
         let outcomes = if plans.iter().all(|plan| plan.is_empty()) {
             vec![Outcome::Done; plans.len()]
         } else if self.is_dry {
             self.warn_of_failures(&plans).await;
             vec![Outcome::Done; plans.len()]
         } else {
-            self.write(&plans).await
+            self.write(&plans, &mut change_ids).await
         };
 
         let mut sent = Vec::new();
@@ -88,13 +91,14 @@ impl<'a, T> Writer<'a, T> {
             {
                 state.insert(key, record);
             }
-            sent.push(Sent { item, plan, outcome });
+            let change_id = change_ids.get(&plan.name).filter(|_| plan.kind == Kind::Parameter).cloned();
+            sent.push(Sent { item, plan, outcome, change_id });
         }
         self.state.iter_mut().for_each(State::save_if_due);
         sent
     }
 
-    async fn write(&mut self, plans: &[&Plan]) -> Vec<Outcome> {
+    async fn write(&mut self, plans: &[&Plan], change_ids: &mut BTreeMap<String, String>) -> Vec<Outcome> {
         let destination = match Destination::connect(self.api).await {
             Ok(destination) => destination,
             Err(cause) => {
@@ -106,6 +110,7 @@ impl<'a, T> Writer<'a, T> {
         destination.notes(plans).into_iter().for_each(|note| self.tell(note));
         let report = destination.write(plans, AfterFailure::Continue, &|_| {}).await;
         report.notes.into_iter().for_each(|note| self.tell(note));
+        *change_ids = report.change_ids;
         report.outcomes
     }
 
@@ -154,6 +159,9 @@ impl<T> Sent<T> {
 pub fn explain(subject: &str, obstacle: &Obstacle) -> String {
     match obstacle {
         Obstacle::Read(cause) => format!("{subject}: {cause}"),
+        Obstacle::Conflict(conflict @ Conflict::Differs { difference: Difference::Leftover(_), .. }) => {
+            format!("{subject} {conflict}. That may admit a reader: remove it here, or keep it with --overwrite")
+        }
         Obstacle::Conflict(conflict @ Conflict::Differs { is_recorded: true, .. }) => {
             format!("{subject} {conflict}. --overwrite replaces it")
         }

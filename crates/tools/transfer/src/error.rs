@@ -42,6 +42,9 @@ pub enum Error {
     /// The destination has rejected a dry run as a whole, or has not responded to it.
     #[error("failed to try the writes: {0}")]
     Destination(CallError),
+    /// A job that is one single call has failed.
+    #[error(transparent)]
+    Call(CallError),
     /// The server has rejected a job that is one atomic write.
     #[error("nothing was changed: {failure}")]
     Rejected {
@@ -54,7 +57,7 @@ pub enum Error {
     #[error("failed to confirm the write. All of it has taken effect, or none: {0}")]
     Unconfirmed(CallError),
     /// The server has rejected a write, or has not responded.
-    #[error("{}\n{}", abridged(.failures, "\n"), stopped(*.stored, *.total, .cause))]
+    #[error("{}\n{}", abridged(.failures, "\n"), stopped(*.stored, *.total, .cause, .change_ids))]
     Write {
         /// The values that have failed, each with its cause.
         failures: Vec<String>,
@@ -64,6 +67,20 @@ pub enum Error {
         stored: usize,
         /// How many were to be stored.
         total: usize,
+        /// Those of the batches that were stored.
+        change_ids: Vec<String>,
+    },
+    /// All writes were made, but values that needed none have changed since they were read.
+    #[error(
+        "somebody else has changed {} meanwhile. The other values were stored. {}",
+        abridged(.names, ", "),
+        describe_change(.change_ids)
+    )]
+    Overtaken {
+        /// Their full names.
+        names: Vec<String>,
+        /// Those of the writes.
+        change_ids: Vec<String>,
     },
 }
 
@@ -94,7 +111,19 @@ pub fn abridged(items: &[String], separator: &str) -> String {
     format!("{}{separator}and {} more", items[..REPORTED_MAX].join(separator), items.len() - REPORTED_MAX)
 }
 
-fn stopped(stored: usize, total: usize, cause: &CallError) -> String {
+/// Names the ids with which a command's writes can be rolled back.
+pub fn describe_change(ids: &[String]) -> String {
+    match ids {
+        [] => "There is no change id.".to_owned(),
+        [id] => format!("The change id is {id}."),
+        _ => format!("Each batch has a change id, and a rollback of its own: {}.", ids.join(", ")),
+    }
+}
+
+fn stopped(stored: usize, total: usize, cause: &CallError, change_ids: &[String]) -> String {
+    let change = if stored > 0 { format!(" {}", describe_change(change_ids)) } else { String::new() };
     let doubt = if matches!(cause, CallError::NoAnswer(_)) { " More may have taken effect." } else { "" };
-    format!("Stopped after {stored} of {total} writes.{doubt} Once the cause is fixed, a second run makes the others.")
+    format!(
+        "Stopped after {stored} of {total} writes.{change}{doubt} Once the cause is fixed, a second run makes the others."
+    )
 }

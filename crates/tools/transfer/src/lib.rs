@@ -6,6 +6,7 @@
 //! This crate calls servers through [`api::Api`]. It prints nothing and reads no files, so the program and the node can both use it.
 
 mod describe;
+pub mod earlier;
 mod error;
 mod execute;
 pub mod file;
@@ -24,7 +25,7 @@ pub mod route;
 pub mod update;
 pub mod variable;
 
-pub use error::{Error, ReadError, abridged};
+pub use error::{Error, ReadError, abridged, describe_change};
 pub use execute::{AfterFailure, Destination, Failure, Outcome, Report, Size};
 pub use note::{Fate, GuardName, Note};
 pub use record::{Record, Records};

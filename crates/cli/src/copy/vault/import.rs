@@ -152,7 +152,7 @@ impl Importer<'_> {
     /// Completes an entry with what was written.
     fn conclude(&mut self, sent: Sent<Entry>) -> Entry {
         let problem = sent.problem();
-        let Sent { item: mut entry, plan, outcome } = sent;
+        let Sent { item: mut entry, plan, outcome, .. } = sent;
         let written = match outcome {
             Outcome::Done => usize::MAX,
             Outcome::NotTried => 0,

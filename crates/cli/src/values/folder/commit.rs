@@ -4,8 +4,10 @@ use crate::args::ChangeOptions;
 use crate::output::{self, Output};
 use anyhow::{Result, ensure};
 use serde_json::{Value, json};
-use transfer::folder::{Action, Proposal, Step};
+use transfer::describe_change;
+use transfer::folder::{Committed, Proposal, Step};
 use transfer::place::Place;
+use transfer::update::Action;
 
 /// What a command has done, or would do without `--dry-run`.
 pub(super) struct Report {
@@ -13,34 +15,40 @@ pub(super) struct Report {
     pub document: Value,
     /// A sentence for people.
     pub summary: String,
+    /// Names the id of the write. `None` in a dry run.
+    change: Option<String>,
 }
 
 impl Report {
     pub fn print(&self, options: &ChangeOptions) -> Result<()> {
         match options.shown.output {
             Output::Json => output::print_json_line(&self.document)?,
-            Output::Table => output::note(&self.summary),
+            Output::Table => {
+                self.change.iter().for_each(|change| output::note(change));
+                output::note(&self.summary);
+            }
         }
         Ok(())
     }
 }
 
-/// Lists every write, without its value.
+/// Lists every write without its value, and the notes.
 pub(super) fn preview(proposal: &Proposal) {
     let row = |step: &Step| {
         let current = proposal.current_version(step).unwrap_or_default();
-        let detail = match step.action {
-            Action::Create { .. } => "as a SecureString".to_owned(),
-            Action::Update { restored_version: Some(restored), .. } => {
-                format!("from version {current} to the value of version {restored}")
-            }
-            Action::Update { .. } => format!("from version {current}"),
-            Action::Delete => "with all of its versions, for good".to_owned(),
+        let detail = match (step.action, step.restored_version) {
+            (Action::Create, _) => "as a SecureString".to_owned(),
+            (Action::Delete, _) => "with all of its versions, for good".to_owned(),
+            (_, Some(restored)) => format!("from version {current} to the value of version {restored}"),
+            (_, None) => format!("from version {current}"),
         };
         [step.action.name().to_owned(), step.name.clone(), detail]
     };
-    if !proposal.steps().is_empty() {
-        output::note(&output::table(&[], proposal.steps().iter().map(row)));
+    if !proposal.steps.is_empty() {
+        output::note(&output::table(&[], proposal.steps.iter().map(row)));
+    }
+    for note in &proposal.notes {
+        output::note(&note.to_string());
     }
 }
 
@@ -51,8 +59,8 @@ pub(super) async fn commit(
     yes: bool,
     options: &ChangeOptions,
 ) -> Result<Report> {
-    let steps = proposal.steps();
-    let mut versions = vec![None; steps.len()];
+    let steps = &proposal.steps;
+    let mut committed = Committed { versions: vec![None; steps.len()], change_id: None };
     let counts = counts(steps);
     let path = &place.path;
 
@@ -64,7 +72,7 @@ pub(super) async fn commit(
     } else {
         proposal.check(place).await?;
         ensure!(yes || output::confirm(&format!("Below {path}, {counts}?"))?, "nothing was changed");
-        versions = proposal.commit(place).await?;
+        committed = proposal.commit(place).await?;
         format!("Changed {} below {path} in one write.", parameters(steps.len()))
     };
 
@@ -76,10 +84,16 @@ pub(super) async fn commit(
             "version": version.map(|number| number.to_string()),
         })
     };
-    let entries: Vec<Value> = steps.iter().zip(versions).map(entry).collect();
-    let document =
-        json!({"path": path, "changed": !steps.is_empty(), "dry_run": options.dry_run, "parameters": entries});
-    Ok(Report { document, summary })
+    let Committed { versions, change_id } = committed;
+    let document = json!({
+        "path": path,
+        "changed": !steps.is_empty(),
+        "dry_run": options.dry_run,
+        "parameters": steps.iter().zip(versions).map(entry).collect::<Value>(),
+        "change_id": change_id,
+    });
+    let change = (!options.dry_run).then(|| describe_change(change_id.as_slice()));
+    Ok(Report { document, summary, change })
 }
 
 /// Such as `2 parameters`.
@@ -89,9 +103,9 @@ pub(super) fn parameters(count: usize) -> String {
 
 /// Such as `update 2 parameters and delete 1 parameter`.
 fn counts(steps: &[Step]) -> String {
-    let phrase = |counted: &str| {
-        let count = steps.iter().filter(|step| step.action.name() == counted).count();
-        (count > 0).then(|| format!("{counted} {}", parameters(count)))
+    let phrase = |counted: Action| {
+        let count = steps.iter().filter(|step| step.action == counted).count();
+        (count > 0).then(|| format!("{} {}", counted.name(), parameters(count)))
     };
-    ["create", "update", "delete"].into_iter().filter_map(phrase).collect::<Vec<_>>().join(" and ")
+    [Action::Create, Action::Update, Action::Delete].into_iter().filter_map(phrase).collect::<Vec<_>>().join(" and ")
 }

@@ -16,7 +16,7 @@ pub async fn delete(path: &str, yes: bool, options: &ChangeOptions) -> Result<()
     preview(&proposal);
     let mut report = commit(&place, &proposal, yes, options).await?;
     if !options.dry_run {
-        report.summary = format!("Deleted {} below {}.", parameters(proposal.steps().len()), place.path);
+        report.summary = format!("Deleted {} below {}.", parameters(proposal.steps.len()), place.path);
     }
     report.print(options)
 }

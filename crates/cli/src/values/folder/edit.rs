@@ -9,7 +9,7 @@ use anyhow::{Context as _, Result, ensure};
 use std::io::IsTerminal as _;
 use std::path::Path;
 use transfer::Kind;
-use transfer::folder::{Document, Proposal};
+use transfer::folder::Document;
 use transfer::limits::FILE_BYTES_MAX;
 use transfer::place::Place;
 
@@ -23,10 +23,10 @@ pub async fn edit(path: &str, yes: bool, options: &ChangeOptions) -> Result<()> 
     let document = Document::read(&place).await?;
 
     let editor = Editor::create("values.json", document.text().as_bytes())?;
-    editor.run(|file| propose(&document, file).map(drop)).await?;
+    editor.run(|file| Ok(document.check(&read(file)?)?)).await?;
 
     let saving = async {
-        let proposal = propose(&document, editor.path())?;
+        let proposal = document.propose(&read(editor.path())?).await?;
         preview(&proposal);
         commit(&place, &proposal, yes, options).await
     };
@@ -34,7 +34,6 @@ pub async fn edit(path: &str, yes: bool, options: &ChangeOptions) -> Result<()> 
     editor.finish(saved)?.print(options)
 }
 
-fn propose(document: &Document, file: &Path) -> Result<Proposal> {
-    let edited = String::from_utf8(files::read(file, FILE_BYTES_MAX)?).ok().context("the file is not in UTF-8")?;
-    Ok(document.propose(&edited)?)
+fn read(file: &Path) -> Result<String> {
+    String::from_utf8(files::read(file, FILE_BYTES_MAX)?).ok().context("the file is not in UTF-8")
 }

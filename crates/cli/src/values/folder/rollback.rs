@@ -24,7 +24,8 @@ pub async fn rollback(arguments: &args::Rollback, folder: &FolderRollback) -> Re
         keep_created_after_deletion(&client, name, &mut rollback).await;
     }
     let deleted = rollback.deleted();
-    let Rollback { change, proposal, obstacles, kept_settings, kept } = rollback;
+    let batches_warning = rollback.batches_warning();
+    let Rollback { change, proposal, obstacles, kept_settings, kept, other_batches } = rollback;
 
     let author = change.author.as_deref().unwrap_or("an unknown author");
     output::note(&format!("To undo change {} of {}, by {author}:", change.id, time(&change)?));
@@ -42,13 +43,16 @@ pub async fn rollback(arguments: &args::Rollback, folder: &FolderRollback) -> Re
             "To delete what it has created, for good: lockstep parameter rollback {name} {id} --recursive"
         ));
     }
+    if let Some(warning) = batches_warning {
+        output::note(&warning);
+    }
     output::note("If the change has deleted parameters, they are not listed and do not come back.");
 
     let left_out = parameters(obstacles.len());
     if !obstacles.is_empty() {
-        let has_others = !proposal.steps().is_empty() || kept.is_some();
+        let has_others = !proposal.steps.is_empty() || kept.is_some();
         ensure!(has_others, "nothing was changed: {left_out} cannot be rolled back");
-        let advice = if proposal.steps().is_empty() { "" } else { ". --partial rolls back the others" };
+        let advice = if proposal.steps.is_empty() { "" } else { ". --partial rolls back the others" };
         ensure!(folder.partial, "nothing was changed: {left_out} cannot be rolled back{advice}");
     }
 
@@ -58,6 +62,7 @@ pub async fn rollback(arguments: &args::Rollback, folder: &FolderRollback) -> Re
         obstacles.iter().map(|(name, obstacle)| json!({"name": name, "reason": obstacle.to_string()})).collect();
     report.document["kept_settings"] = json!(kept_settings);
     report.document["kept"] = kept.iter().flat_map(kept_entries).collect();
+    report.document["other_batches"] = json!(other_batches);
     if !deleted.is_empty() && !options.dry_run {
         report.summary += &format!(" Deleted for good: {}.", abridged(&deleted, ", "));
     }

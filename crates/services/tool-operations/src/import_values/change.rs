@@ -34,7 +34,8 @@ pub(super) async fn run(context: Context, request: ChangeValuesRequest) -> Resul
     if !changes.conflicts.is_empty() || request.preview_token() != token {
         return Err(changed(context.is_retry));
     }
-    changes.job.run(&|_| {}).await.map_err(|error| fault(api, &error))?;
+    let stored = changes.job.run(&|_| {}).await.map_err(|error| fault(api, &error))?;
+    response.change_id = stored.distinct_change_ids().pop();
     Ok(response)
 }
 

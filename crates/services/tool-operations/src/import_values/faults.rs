@@ -18,13 +18,15 @@ pub(super) fn fault(api: &CallerApi, error: &Error) -> Fault {
     match error {
         Error::Read { cause: ReadError::Call(cause) | ReadError::Value { cause, .. }, .. }
         | Error::Destination(cause)
+        | Error::Call(cause)
         | Error::Rejected { cause, .. }
         | Error::Unconfirmed(cause) => api.fault(cause, error.to_string()),
         // All values of a batch fail for the same reason, so the first one is enough.
-        Error::Write { failures, cause, stored, total } => {
+        Error::Write { failures, cause, stored, total, .. } => {
             let failure = failures.first().map_or("", String::as_str);
             api.fault(cause, format!("Stopped after at least {stored} of {total} writes: {failure}"))
         }
+        Error::Overtaken { .. } => Fault { message: error.to_string(), ..PreconditionError::Mismatch.into() },
         _ => Fault::validation(error.to_string()),
     }
 }
@@ -38,8 +40,8 @@ pub(super) fn folder_fault(api: &CallerApi, error: &folder::Error) -> Fault {
             api.fault(cause, format!("Failed to read {} of its parameters. The first: {first}", failures.len()))
         }
         folder::Error::Read(ReadError::Call(cause) | ReadError::Value { cause, .. })
-        | folder::Error::Rejected { cause, .. }
-        | folder::Error::Unconfirmed(cause) => api.fault(cause, message),
+        | folder::Error::Rejected { cause, .. } => api.fault(cause, message),
+        folder::Error::Job(error) => fault(api, error),
         folder::Error::Conflict(_) => Fault { message, ..PreconditionError::Mismatch.into() },
         folder::Error::TooLarge => Fault::new(FaultKind::Exhausted, "LimitExceededException", message),
         folder::Error::Unsupported | folder::Error::Changing => {

@@ -62,9 +62,11 @@ pub(super) async fn run(context: Context, request: ImportValuesRequest) -> Resul
 
     let (previewed_plan, previewed_outcome) = request.preview_token().split_once('.').unwrap_or_default();
     if previewed_plan == token.plan {
-        let notes = plan.job.run(&|_| {}).await.map_err(|error| fault(api, &error))?;
-        response.notes.extend(notes.iter().filter(|note| !plan.job.notes.contains(note)).map(ToString::to_string));
-        return Ok(response);
+        let stored = plan.job.run(&|_| {}).await.map_err(|error| fault(api, &error))?;
+        response
+            .notes
+            .extend(stored.notes.iter().filter(|note| !plan.job.notes.contains(note)).map(ToString::to_string));
+        return Ok(response.with_change_ids(stored.distinct_change_ids()));
     }
 
     // The change may be the work of an earlier attempt. That has succeeded if the place is as the preview has promised.

@@ -8,7 +8,7 @@ use proto::import_values::v1::{ChangeRow, RollBackValuesRequest, RollBackValuesR
 use serde_json::json;
 use std::collections::BTreeMap;
 use transfer::Kind;
-use transfer::folder::{self, Action, Rollback};
+use transfer::folder::{self, Rollback};
 use transfer::place::Place;
 
 const DELETED: &str = "If the change has deleted parameters, they are not listed and do not come back.";
@@ -26,7 +26,7 @@ pub(super) async fn run(context: Context, request: RollBackValuesRequest) -> Res
     };
 
     let Rollback { proposal, obstacles, .. } = &rollback;
-    let has_writes = !proposal.steps().is_empty();
+    let has_writes = !proposal.steps.is_empty();
     let token = members::digest(&json!([proposal.fingerprint(), obstacles.keys().collect::<Vec<_>>()]));
     let mut rows = rows(&rollback, &place, request.path());
     let mut response = RollBackValuesResponse::default().with_notes(notes(&rollback));
@@ -57,7 +57,7 @@ pub(super) async fn run(context: Context, request: RollBackValuesRequest) -> Res
         ));
     }
     if has_writes {
-        proposal.commit(&place).await.map_err(|error| folder_fault(api, &error))?;
+        response.change_id = proposal.commit(&place).await.map_err(|error| folder_fault(api, &error))?.change_id;
     }
     Ok(response.with_rows(rows.into_values()))
 }
@@ -69,11 +69,9 @@ fn rows<'a>(rollback: &'a Rollback, place: &Place<'_>, path: &str) -> BTreeMap<&
     };
 
     let mut rows = BTreeMap::new();
-    for step in rollback.proposal.steps() {
+    for step in &rollback.proposal.steps {
         let mut message = row(&step.name, step.action.name());
-        if let Action::Update { restored_version, .. } = &step.action {
-            message.restored_version = restored_version.map(members::version);
-        }
+        message.restored_version = step.restored_version.map(members::version);
         rows.insert(step.name.as_str(), message);
     }
     for (name, obstacle) in &rollback.obstacles {
@@ -83,7 +81,8 @@ fn rows<'a>(rollback: &'a Rollback, place: &Place<'_>, path: &str) -> BTreeMap<&
 }
 
 fn notes(rollback: &Rollback) -> Vec<String> {
-    let mut notes = Vec::new();
+    let mut notes: Vec<String> = rollback.proposal.notes.iter().map(ToString::to_string).collect();
+    notes.extend(rollback.batches_warning());
     for (name, settings) in &rollback.kept_settings {
         notes.push(format!("Does not restore the {} of {name}.", settings.join(", ")));
     }

@@ -6,6 +6,7 @@ use super::outcome::Failure;
 use crate::Error;
 use crate::plan::{Plan, Write};
 use api::CallError;
+use proto::values::v1::WriteValuesResponse;
 use proto::values::{REQUEST_BYTES_MAX, WRITES_MAX};
 
 const UNSUPPORTED: &str = "the destination has no atomic writes";
@@ -32,12 +33,11 @@ impl Destination<'_> {
     }
 
     /// Makes all writes or none.
-    pub(crate) async fn write_once(&self, plans: &[&Plan]) -> Result<(), Error> {
+    pub(crate) async fn write_once(&self, plans: &[&Plan]) -> Result<WriteValuesResponse, Error> {
         let writes: Vec<&Write> = plans.iter().flat_map(|plan| plan.in_one_write()).collect();
-        let Err(rejection) = batch::send(self.api, &writes, false).await else { return Ok(()) };
 
         // Only an error that proves it says that nothing was written.
-        Err(match rejection {
+        batch::send(self.api, &writes, false).await.map_err(|rejection| match rejection {
             Rejection::Write(position, cause) => {
                 let mut owners = plans.iter().flat_map(|plan| std::iter::repeat_n(&plan.name, plan.writes.len()));
                 let name = owners.nth(position).expect("the position is that of a write");

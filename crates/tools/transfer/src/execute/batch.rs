@@ -3,7 +3,7 @@
 use super::outcome::Failure;
 use crate::plan::{Delivery, Plan, Write, item_json};
 use api::{Api, CallError};
-use proto::values::v1::{self, WriteResult, WriteValuesRequest};
+use proto::values::v1::{WriteResult, WriteValuesRequest, WriteValuesResponse};
 use proto::values::{REQUEST_BYTES_MAX, WRITES_MAX};
 
 /// The bytes of a request around its writes.
@@ -89,24 +89,15 @@ pub(super) fn fitting(writes: &[Write]) -> usize {
     writes.iter().take_while(fits).count().max(1)
 }
 
-/// Sends the writes of plans by [`write_values`], and classifies its error.
-pub(super) async fn send(api: &dyn Api, writes: &[&Write], is_dry: bool) -> Result<Vec<WriteResult>, Rejection> {
-    let items = writes.iter().map(|write| write.item()).collect();
-    write_values(api, items, is_dry).await.map_err(|error| classify(error, writes.len()))
-}
-
-/// Calls WriteValues, and returns a result for each item.
-pub(crate) async fn write_values(
-    api: &dyn Api,
-    items: Vec<v1::Write>,
-    is_dry: bool,
-) -> Result<Vec<WriteResult>, CallError> {
-    let request = WriteValuesRequest::default().with_writes(items).with_dry_run(is_dry);
-    let results = api::call(api, &request).await?.results;
-    if results.len() != request.writes.len() {
-        return Err(CallError::NoAnswer("the response of WriteValues lacks a result".to_owned()));
+/// Calls WriteValues. The response has a result for each write.
+pub(super) async fn send(api: &dyn Api, writes: &[&Write], is_dry: bool) -> Result<WriteValuesResponse, Rejection> {
+    let request =
+        WriteValuesRequest::default().with_writes(writes.iter().map(|write| write.item())).with_dry_run(is_dry);
+    let response = api::call(api, &request).await.map_err(|error| classify(error, writes.len()))?;
+    if response.results.len() != writes.len() {
+        return Err(Rejection::Other(CallError::NoAnswer("the response of WriteValues lacks a result".to_owned())));
     }
-    Ok(results)
+    Ok(response)
 }
 
 /// Returns the first error in the results of a dry run of these writes.

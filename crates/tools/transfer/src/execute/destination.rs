@@ -43,6 +43,11 @@ impl<'a> Destination<'a> {
         Ok(Self { api, has_batches: AtomicBool::new(has_batches), cluster_id })
     }
 
+    /// For jobs that are one atomic write or none. Their call fails if the server has no WriteValues.
+    pub(crate) fn atomic(api: &'a dyn Api) -> Self {
+        Self { api, has_batches: AtomicBool::new(true), cluster_id: None }
+    }
+
     /// Returns the notes that say why these plans will not be one atomic write.
     pub fn notes(&self, plans: &[&Plan]) -> Vec<Note> {
         if !self.has_batches() {
@@ -104,7 +109,7 @@ impl<'a> Destination<'a> {
             writes.truncate(batch::fitting(&plan.writes));
         }
         let writes = tried.concat();
-        let results = batch::send(self.api, &writes, true).await?;
+        let results = batch::send(self.api, &writes, true).await?.results;
 
         let mut start = 0;
         let mut failures = Vec::new();

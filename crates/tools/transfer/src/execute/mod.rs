@@ -10,6 +10,5 @@ mod single;
 mod tests;
 
 pub use batch::Size;
-pub(crate) use batch::write_values;
 pub use destination::Destination;
 pub use outcome::{AfterFailure, Failure, Outcome, Report};

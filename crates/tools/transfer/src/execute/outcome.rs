@@ -2,6 +2,7 @@
 
 use crate::Note;
 use api::CallError;
+use std::collections::BTreeMap;
 use std::fmt;
 
 /// Whether one failing value keeps the others back.
@@ -20,6 +21,8 @@ pub struct Report {
     pub outcomes: Vec<Outcome>,
     /// Why the writes were not one atomic write, if that showed only during the run.
     pub notes: Vec<Note>,
+    /// The id of each parameter's batch, by its full name, if the server has returned one.
+    pub change_ids: BTreeMap<String, String>,
 }
 
 /// What has become of one plan.

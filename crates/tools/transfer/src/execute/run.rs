@@ -6,10 +6,10 @@ use super::outcome::{AfterFailure, Failure, Outcome, Report};
 use super::single;
 use crate::limits::CALLS_MAX;
 use crate::plan::{Plan, Write};
-use crate::{Note, Progress};
+use crate::{Kind, Note, Progress};
 use api::CallError;
 use futures::future::join_all;
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 
 /// Plans are named by their indexes.
 pub(super) struct Run<'a> {
@@ -32,7 +32,7 @@ impl<'a> Run<'a> {
     ) -> Self {
         let batch::Packing { batches, apart } = batch::pack(plans);
         let outcomes = plans.iter().map(|plan| if plan.is_empty() { Outcome::Done } else { Outcome::NotTried });
-        let report = Report { outcomes: outcomes.collect(), notes: Vec::new() };
+        let report = Report { outcomes: outcomes.collect(), notes: Vec::new(), change_ids: BTreeMap::new() };
         Self { destination, plans, after_failure, progress, batches: batches.into(), apart, is_stopped: false, report }
     }
 
@@ -65,7 +65,7 @@ impl<'a> Run<'a> {
         let plans = self.plans;
         let writes: Vec<&Write> = batch.iter().flat_map(|&index| plans[index].in_one_write()).collect();
         let rejection = match batch::send(self.destination.api, &writes, false).await {
-            Ok(_) => return batch.into_iter().for_each(|index| self.end(index, Ok(()))),
+            Ok(response) => return self.end_batch(batch, response.change_id.as_deref()),
             Err(rejection) => rejection,
         };
 
@@ -136,6 +136,16 @@ impl<'a> Run<'a> {
         }
         self.batches.push_front(batch.split_off(batch.len() / 2));
         self.batches.push_front(batch);
+    }
+
+    fn end_batch(&mut self, batch: Vec<usize>, change_id: Option<&str>) {
+        for index in batch {
+            let plan = self.plans[index];
+            if let Some(id) = change_id.filter(|_| plan.kind == Kind::Parameter) {
+                self.report.change_ids.insert(plan.name.clone(), id.to_owned());
+            }
+            self.end(index, Ok(()));
+        }
     }
 
     fn end(&mut self, index: usize, result: Result<(), Failure>) {

@@ -33,7 +33,7 @@ pub(super) async fn write(destination: &Destination<'_>, plan: &Plan) -> Result<
         } else {
             let part: Vec<&Write> = rest[..count].iter().collect();
             match batch::send(destination.api, &part, false).await {
-                Ok(results) => results.into_iter().next().and_then(|first| first.arn),
+                Ok(response) => response.results.into_iter().next().and_then(|first| first.arn),
                 Err(Rejection::TooLarge(_)) if count > 1 => {
                     writes_max = Some(count / 2);
                     continue;

@@ -1,83 +1,87 @@
 //! A folder as one JSON object for an editor, and the writes that an edited one stands for. JSON keeps every byte of a value.
 
-use super::listing::{self, Listing, Snapshot};
-use super::{Action, Error, Proposal, Step};
+use super::listing::{self, Listing, Snapshot, missing};
+use super::{Error, Proposal, Step};
 use crate::object::{Member, Object, quote};
-use crate::place::Place;
-use crate::place::parameters::is_valid_name;
+use crate::place::parameters::{self, is_valid_name};
+use crate::place::{Contents, Keep, Place};
+use crate::update::{Planned, Replacement};
 use crate::variable;
 use serde::de::IgnoredAny;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The values of a folder at one moment. It has no Debug.
-pub struct Document {
-    /// Ends with a slash.
-    path: String,
+pub struct Document<'a> {
+    place: &'a Place<'a>,
     listing: Listing,
-    /// By the name within the folder.
-    parameters: BTreeMap<String, Parameter>,
+    contents: Contents,
 }
 
-struct Parameter {
-    full_name: String,
-    value: String,
-}
-
-impl Document {
-    /// Reads it from one view. It is empty if the folder does not exist.
+impl<'a> Document<'a> {
+    /// Reads it from one view, with the permission for GetParameter. It is empty if the folder does not exist.
     ///
     /// # Errors
     /// If any parameter cannot be read.
-    pub async fn read(place: &Place<'_>) -> Result<Self, Error> {
-        let Snapshot { listing, responses } = listing::read_each(place, listing::read_value).await?;
+    pub async fn read(place: &'a Place<'a>) -> Result<Self, Error> {
+        let Snapshot { listing, mut responses, listed } = listing::read_each(place, listing::read_value).await?;
 
-        let mut parameters = BTreeMap::new();
-        for (full_name, response) in responses {
-            let value = listing::value_of(response)?;
-            // A parameter directly below the root may lack its slash.
-            let name = full_name.strip_prefix(place.path.as_str()).unwrap_or(&full_name).to_owned();
-            parameters.insert(name, Parameter { full_name, value });
+        let mut contents = Contents::default();
+        for metadata in &listed {
+            let parameter = responses.remove(metadata.name()).and_then(|response| response.parameter);
+            let entry = parameters::entry_of(parameter.ok_or_else(|| missing("Parameter"))?, Some(metadata))?;
+            contents.insert(place.relative_name(metadata.name()), entry, Keep::Value);
         }
-        Ok(Self { path: place.path.clone(), listing, parameters })
+        Ok(Self { place, listing, contents })
     }
 
     /// Returns the object, with one parameter on each line.
     pub fn text(&self) -> String {
-        let line =
-            |(name, parameter): (&String, &Parameter)| format!("\n  {}: {}", quote(name), quote(&parameter.value));
-        format!("{{{}\n}}\n", self.parameters.iter().map(line).collect::<Vec<_>>().join(","))
+        let entries = self.contents.entries.iter();
+        let lines = entries.map(|(name, entry)| format!("\n  {}: {}", quote(name), quote(&entry.value)));
+        format!("{{{}\n}}\n", lines.collect::<Vec<_>>().join(","))
+    }
+
+    /// Checks an edited text, without a call.
+    ///
+    /// # Errors
+    /// [`Error::InvalidDocument`]
+    pub fn check(&self, edited: &str) -> Result<(), Error> {
+        self.replacement(edited).map(drop)
     }
 
     /// Returns the writes that give the folder the members of `edited`, and no others.
     ///
     /// # Errors
-    /// [`Error::InvalidDocument`]
-    pub fn propose(&self, edited: &str) -> Result<Proposal, Error> {
-        let mut values = parse(edited).map_err(Error::InvalidDocument)?;
-        self.check_variables(&values)?;
+    /// [`Error::InvalidDocument`], or if the guards of a renamed parameter cannot be read.
+    pub async fn propose(&self, edited: &str) -> Result<Proposal, Error> {
+        let Planned { rows, plans, notes } = self.replacement(edited)?.plan().await?;
+        let mut plans: BTreeMap<String, _> = plans.into_iter().map(|plan| (plan.name.clone(), plan)).collect();
 
         let mut proposal = Proposal::new(self.listing.clone());
-        for (name, parameter) in &self.parameters {
-            let action = match values.remove(name) {
-                Some(value) if value == parameter.value => continue,
-                Some(value) => Action::Update { value, restored_version: None },
-                None => Action::Delete,
-            };
-            proposal.steps.push(Step { name: parameter.full_name.clone(), action });
-        }
-
-        for (name, value) in values {
-            proposal.steps.push(Step { name: format!("{}{name}", self.path), action: Action::Create { value } });
+        proposal.notes = notes;
+        for row in rows {
+            let full_name = self.place.full_name(&row.name);
+            let plan = plans.remove(&full_name).expect("each name that changes has a plan");
+            // A parameter directly below the root may lack its slash.
+            let name = if self.listing.contains_key(&row.name) { row.name } else { full_name };
+            proposal.steps.push(Step { name, action: row.action, restored_version: None, plan });
         }
         Ok(proposal)
     }
 
-    /// Rejects a new name that has the variable of another one, because `exec` would no longer start.
-    fn check_variables(&self, values: &BTreeMap<String, String>) -> Result<(), Error> {
+    fn replacement(&self, edited: &str) -> Result<Replacement<'_>, Error> {
+        let values = parse(edited).map_err(Error::InvalidDocument)?;
+        let mut problems = self.clashes(&values);
+        let replacement = Replacement::new(self.place, &self.contents, values);
+        problems.extend(replacement.problems());
+        if problems.is_empty() { Ok(replacement) } else { Err(Error::InvalidDocument(problems)) }
+    }
+
+    /// Describes each new name that has the variable of another one, because `exec` would no longer start.
+    fn clashes(&self, values: &BTreeMap<String, String>) -> Vec<String> {
         let mut clashes = variable::clashes(values.keys().map(String::as_str));
-        clashes.retain(|name, _| !self.parameters.contains_key(*name));
-        let problems: BTreeSet<String> = clashes.into_values().collect();
-        if problems.is_empty() { Ok(()) } else { Err(Error::InvalidDocument(problems.into_iter().collect())) }
+        clashes.retain(|name, _| !self.contents.entries.contains_key(*name));
+        clashes.into_values().collect::<BTreeSet<String>>().into_iter().collect()
     }
 }
 

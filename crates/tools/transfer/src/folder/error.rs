@@ -4,7 +4,7 @@ use crate::{ReadError, abridged};
 use api::CallError;
 use proto::values::WRITES_MAX;
 
-/// Why a job has failed. Nothing was written, except after [`Error::Unconfirmed`].
+/// Why a job has failed. Nothing was written, except after [`crate::Error::Unconfirmed`].
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// The folder could not be listed or read.
@@ -21,7 +21,7 @@ pub enum Error {
     /// The folder has no parameters, so its path is probably mistyped.
     #[error("there are no parameters below this path")]
     Empty,
-    /// The server has no GetValues or no WriteValues.
+    /// The server has no GetValues.
     #[error("the server has no atomic reads and writes. Upgrade all of its nodes")]
     Unsupported,
     /// The folder exceeds the limits of GetValues.
@@ -50,7 +50,7 @@ pub enum Error {
         /// The first cause.
         cause: CallError,
     },
-    /// The outcome of the commit is unknown.
-    #[error("failed to confirm the write. All of it has taken effect, or none: {0}")]
-    Unconfirmed(CallError),
+    /// The planner or the commit has failed.
+    #[error(transparent)]
+    Job(#[from] crate::Error),
 }

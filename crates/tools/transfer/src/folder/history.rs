@@ -4,14 +4,11 @@
 //! Separate writes of one author in the same millisecond count as one. A deleted parameter has no versions, so no change has it.
 
 use super::Error;
-use super::listing::{self, Listing, Snapshot, Stamp, missing};
+use super::listing::{self, Listing, Stamp, missing};
 use crate::place::Place;
-use crate::record::sha256_hex;
-use proto::ssm::v1::{GetParameterHistoryRequest, ParameterHistory, ParameterType};
+use crate::resource::customer_key;
+use proto::ssm::v1::{GetParameterHistoryRequest, GetParameterHistoryResponse, ParameterHistory, ParameterType};
 use std::collections::BTreeMap;
-
-/// Hexadecimal digits in the id of a change.
-const ID_DIGITS: usize = 10;
 
 /// The stored versions of all parameters below a path, without their values.
 pub struct History {
@@ -53,13 +50,24 @@ pub(super) struct Version {
 }
 
 impl History {
-    /// Reads it from one view. It decrypts nothing.
+    /// Reads it as it was at one moment. It decrypts nothing.
     ///
     /// # Errors
     /// If the folder is empty, or the history of any parameter cannot be read.
     pub async fn read(place: &Place<'_>) -> Result<Self, Error> {
         let read_of = |name: &str| GetParameterHistoryRequest { name: Some(name.to_owned()), ..Default::default() };
-        let Snapshot { listing, responses } = listing::read_each(place, read_of).await?;
+        let (listing, responses) = match listing::read_each(place, read_of).await {
+            Ok(snapshot) => (snapshot.listing, snapshot.responses),
+            // The responses have the values, too, so a small folder can exceed one call.
+            Err(Error::TooLarge) => {
+                let listing = listing::list(place).await?;
+                let reads: Vec<_> = listing.keys().map(|name| read_of(name)).collect();
+                let results = listing::read_versions(place, &reads, drop_values).await?;
+                let responses = listing::all_or_error(listing.keys().map(String::as_str), results)?;
+                (listing, responses)
+            }
+            Err(error) => return Err(error),
+        };
         if listing.is_empty() {
             return Err(Error::Empty);
         }
@@ -71,6 +79,10 @@ impl History {
             }
             let mut parsed = response.parameters.into_iter().map(Version::parse).collect::<Result<Vec<_>, _>>()?;
             parsed.sort_by_key(|version| version.stamp.number);
+
+            // A later call can show versions from after the listing, or another parameter of that name.
+            let listed = parsed.iter().position(|version| version.stamp == listing[&name]).ok_or(Error::Changing)?;
+            parsed.truncate(listed + 1);
             versions.insert(name, parsed);
         }
         Ok(Self { listing, versions })
@@ -95,8 +107,7 @@ impl History {
 
         let mut changes = Vec::new();
         for ((written_at_ms, author), parameters) in grouped {
-            let mut id = sha256_hex(&format!("{written_at_ms} {}", author.unwrap_or_default()));
-            id.truncate(ID_DIGITS);
+            let id = api::change_id(written_at_ms, author.unwrap_or_default());
             changes.push(Change { id, written_at_ms, author: author.map(str::to_owned), parameters });
         }
         changes
@@ -116,6 +127,10 @@ impl History {
     }
 }
 
+fn drop_values(response: &mut GetParameterHistoryResponse) {
+    response.parameters.iter_mut().for_each(|version| version.value = None);
+}
+
 impl Version {
     fn parse(mut entry: ParameterHistory) -> Result<Self, Error> {
         entry.value = None;
@@ -125,6 +140,10 @@ impl Version {
             author: entry.last_modified_user.take(),
             settings: entry,
         })
+    }
+
+    pub fn has_customer_key(&self) -> bool {
+        customer_key(self.settings.key_id.clone()).is_some()
     }
 
     /// Names the settings in which two versions differ.

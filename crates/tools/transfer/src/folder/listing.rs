@@ -2,11 +2,14 @@
 
 use super::Error;
 use crate::ReadError;
+use crate::limits::READS_PER_CALL;
 use crate::place::view::{self, NoView, Read, Results};
 use crate::place::{Consistency, Place, parameters};
+use api::CallError;
 use proto::Timestamp;
 use proto::ssm::v1::{
     DescribeParametersResponse, GetParameterRequest, GetParameterResponse, GetParametersByPathResponse,
+    ParameterMetadata,
 };
 use std::collections::BTreeMap;
 
@@ -26,13 +29,8 @@ pub(super) struct Snapshot<T> {
     pub listing: Listing,
     /// The response for each parameter, by its full name.
     pub responses: BTreeMap<String, T>,
-}
-
-/// What either list operation shows of a parameter.
-struct Listed {
-    name: Option<String>,
-    version: Option<i64>,
-    written_at: Option<Timestamp>,
+    /// The list. If the caller may not describe parameters, it has only names, versions and times.
+    pub listed: Vec<ParameterMetadata>,
 }
 
 impl Stamp {
@@ -46,7 +44,7 @@ impl Stamp {
 /// Lists all parameters below the path, also those that the caller may not read.
 pub(crate) async fn list(place: &Place<'_>) -> Result<Listing, Error> {
     let (listed, _) = read_listed(place, |_| None::<GetParameterRequest>).await?;
-    parse(listed)
+    parse(&listed)
 }
 
 /// Lists the folder, and runs `read_of` each name on the same view. Fails unless all of these reads succeed.
@@ -55,12 +53,19 @@ pub(super) async fn read_each<R: Read>(
     read_of: fn(&str) -> R,
 ) -> Result<Snapshot<R::Output>, Error> {
     let (listed, results) = read_listed(place, |name| Some(read_of(name))).await?;
+    let responses = all_or_error(listed.iter().map(ParameterMetadata::name), results)?;
+    Ok(Snapshot { listing: parse(&listed)?, responses, listed })
+}
 
+/// Returns the responses by the names of their parameters, unless a read has failed.
+pub(super) fn all_or_error<'n, T>(
+    names: impl Iterator<Item = &'n str>,
+    results: Vec<Result<T, CallError>>,
+) -> Result<BTreeMap<String, T>, Error> {
     let mut responses = BTreeMap::new();
     let mut failures = Vec::new();
     let mut first_cause = None;
-    for (entry, result) in listed.iter().zip(results) {
-        let name = entry.name.as_deref().unwrap_or_default();
+    for (name, result) in names.zip(results) {
         match result {
             Ok(response) => {
                 responses.insert(name.to_owned(), response);
@@ -71,15 +76,30 @@ pub(super) async fn read_each<R: Read>(
             }
         }
     }
-    match first_cause {
-        None => Ok(Snapshot { listing: parse(listed)?, responses }),
-        Some(cause) => Err(Error::Unreadable { failures, cause }),
-    }
+    first_cause.map_or(Ok(responses), |cause| Err(Error::Unreadable { failures, cause }))
 }
 
-/// Runs the reads on one view.
-pub(super) async fn read<R: Read>(place: &Place<'_>, reads: &[R]) -> Result<Results<R>, Error> {
-    view::read(place.api, reads).await.map_err(without_fallback)
+/// Reads stored versions, in as many calls as their size needs. They never change, so the calls need no common view. `shrink` drops
+/// from each response what need not stay in memory.
+pub(super) async fn read_versions<R: Read>(
+    place: &Place<'_>,
+    reads: &[R],
+    shrink: fn(&mut R::Output),
+) -> Result<Results<R>, Error> {
+    let mut results: Results<R> = Vec::new();
+    let mut reads_max = READS_PER_CALL;
+    while results.len() < reads.len() {
+        let count = reads_max.min(reads.len() - results.len());
+        match view::read(place.api, &reads[results.len()..][..count]).await {
+            Ok(mut part) => {
+                part.iter_mut().flatten().for_each(shrink);
+                results.append(&mut part);
+            }
+            Err(NoView::Fallback(Consistency::TooLarge)) if count > 1 => reads_max = count / 2,
+            Err(no_view) => return Err(without_fallback(no_view)),
+        }
+    }
+    Ok(results)
 }
 
 /// The read of a value in plaintext. `name` can end with the number of a version.
@@ -101,18 +121,11 @@ pub(super) fn missing(member: &str) -> Error {
 async fn read_listed<R: Read>(
     place: &Place<'_>,
     read_of: impl Fn(&str) -> Option<R>,
-) -> Result<(Vec<Listed>, Results<R>), Error> {
+) -> Result<(Vec<ParameterMetadata>, Results<R>), Error> {
     let reads_of =
         |page: &DescribeParametersResponse| page.parameters.iter().filter_map(|entry| read_of(entry.name())).collect();
     match view::read_listed(place.api, &parameters::describe_all(place), reads_of).await {
-        Ok((page, results)) => {
-            let listed = page.parameters.into_iter().map(|entry| Listed {
-                name: entry.name,
-                version: entry.version,
-                written_at: entry.last_modified_date,
-            });
-            return Ok((listed.collect(), results));
-        }
+        Ok((page, results)) => return Ok((page.parameters, results)),
         Err(NoView::Failed(ReadError::Call(cause))) if cause.is("AccessDenied") => {}
         Err(no_view) => return Err(without_fallback(no_view)),
     }
@@ -121,10 +134,11 @@ async fn read_listed<R: Read>(
         |page: &GetParametersByPathResponse| page.parameters.iter().filter_map(|entry| read_of(entry.name())).collect();
     let (page, results) =
         view::read_listed(place.api, &parameters::get_all(place), reads_of).await.map_err(without_fallback)?;
-    let listed = page.parameters.into_iter().map(|entry| Listed {
+    let listed = page.parameters.into_iter().map(|entry| ParameterMetadata {
         name: entry.name,
         version: entry.version,
-        written_at: entry.last_modified_date,
+        last_modified_date: entry.last_modified_date,
+        ..Default::default()
     });
     Ok((listed.collect(), results))
 }
@@ -138,10 +152,11 @@ fn without_fallback(no_view: NoView) -> Error {
     }
 }
 
-fn parse(listed: Vec<Listed>) -> Result<Listing, Error> {
+fn parse(listed: &[ParameterMetadata]) -> Result<Listing, Error> {
     let mut listing = Listing::new();
-    for Listed { name, version, written_at } in listed {
-        listing.insert(name.ok_or_else(|| missing("Name"))?, Stamp::parse(version, written_at)?);
+    for entry in listed {
+        let name = entry.name.clone().ok_or_else(|| missing("Name"))?;
+        listing.insert(name, Stamp::parse(entry.version, entry.last_modified_date)?);
     }
     Ok(listing)
 }

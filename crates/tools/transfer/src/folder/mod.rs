@@ -1,7 +1,7 @@
 //! The parameters below a path as one unit: their history, and changes to all of them.
 //!
-//! Every read is one call of GetValues, and every change is one call of WriteValues. Nothing falls back to single calls, and a
-//! parameter that the caller cannot read is an error. A [`Proposal`] holds the writes between their preview and their commit.
+//! Every read shows one moment, by GetValues, and every change is one call of WriteValues. Nothing falls back to single calls, and a
+//! parameter that the caller cannot read is an error. A [`Proposal`] holds the planner's writes between their preview and their commit.
 
 mod edit;
 mod error;
@@ -13,5 +13,5 @@ mod rollback;
 pub use edit::Document;
 pub use error::Error;
 pub use history::{Change, History, Written};
-pub use proposal::{Action, Proposal, Step};
+pub use proposal::{Committed, Proposal, Step};
 pub use rollback::{Doubt, Kept, Obstacle, Rollback};

@@ -3,10 +3,13 @@
 //! The history shows neither a deletion nor an import that has changed nothing. So its newest change is only a guess at what the user
 //! wants to undo. A wrong update can be undone, but a wrong deletion cannot, so a guess deletes nothing if there is a [`Doubt`].
 
+use super::history::Version;
 use super::listing;
-use super::{Action, Change, Error, History, Proposal, Step, Written};
+use super::{Change, Error, History, Proposal, Step, Written};
+use crate::earlier::{self, Earlier, Exposure, VersionType};
 use crate::limits::{BATCH_GAP_MS_MAX, FULL_BATCH_PARAMETERS_MIN};
 use crate::place::Place;
+use crate::update::Action;
 use api::CallError;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,10 +21,13 @@ pub struct Rollback {
     pub proposal: Proposal,
     /// The parameters that it has to leave as they are, by full name.
     pub obstacles: BTreeMap<String, Obstacle>,
-    /// The settings, such as `type`, that the change has altered, by full name. A rollback restores only values.
+    /// The settings, such as `type`, that the change has altered, by full name. A rollback restores only values, and a
+    /// customer managed key in place of the default one.
     pub kept_settings: BTreeMap<String, Vec<&'static str>>,
     /// The parameters that only a rollback with the change's id deletes.
     pub kept: Option<Kept>,
+    /// The ids of the changes that may be other batches of the same import. It undoes none of them.
+    pub other_batches: Vec<String>,
 }
 
 /// Parameters that the change has created, and that its rollback does not delete.
@@ -62,12 +68,18 @@ pub enum Obstacle {
     /// All versions from the time of the change have left the history.
     #[error("its versions from that time are no longer stored, so the change may have written it")]
     Unknown,
-    /// The parameter is no longer a SecureString.
-    #[error("version {0} is a SecureString, and would be stored unencrypted")]
-    WouldExpose(u64),
+    /// The value would lose a guard.
+    #[error(transparent)]
+    WouldExpose(Exposure),
     /// A version is denied to the caller, or its key does not decrypt it.
     #[error("failed to read version {0}: {1}")]
     Unreadable(u64, CallError),
+}
+
+/// The write that undoes the change of one parameter.
+enum Undo {
+    Delete,
+    Restore(Earlier),
 }
 
 /// The values that decide, by full name and version.
@@ -83,36 +95,74 @@ impl Rollback {
         let history = History::read(place).await?;
         let changes = history.changes();
         let doubt = doubt_of_newest(&changes).filter(|_| id.is_none());
-        let change = select(changes, id)?;
-        let values = read_values(place, &history, &change).await?;
-
-        let mut proposal = Proposal::new(history.listing.clone());
-        let mut obstacles = BTreeMap::new();
-        let mut kept_settings = BTreeMap::new();
-        for written in &change.parameters {
-            let name = written.name.clone();
-            let settings = altered_settings(&history, written);
-            if !settings.is_empty() {
-                kept_settings.insert(name.clone(), settings);
-            }
-            match undo(&history, written, &values) {
-                Ok(Some(action)) => proposal.steps.push(Step { name, action }),
-                Ok(None) => {}
-                Err(obstacle) => {
-                    obstacles.insert(name, obstacle);
-                }
-            }
-        }
+        let change = select(&changes, id)?;
+        let mut rollback = Self {
+            change: change.clone(),
+            proposal: Proposal::new(history.listing.clone()),
+            obstacles: BTreeMap::new(),
+            kept_settings: BTreeMap::new(),
+            kept: None,
+            other_batches: other_batches(&changes, change),
+        };
+        rollback.add_steps(place, &history, change).await?;
 
         for (name, _) in history.truncated().filter(|(_, oldest_ms)| *oldest_ms > change.written_at_ms) {
-            obstacles.insert(name.to_owned(), Obstacle::Unknown);
+            rollback.obstacles.insert(name.to_owned(), Obstacle::Unknown);
         }
-
-        let mut rollback = Self { change, proposal, obstacles, kept_settings, kept: None };
         if let Some(doubt) = doubt {
             rollback.keep_created(doubt);
         }
         Ok(rollback)
+    }
+
+    /// Gives each parameter of the change its step or its obstacle.
+    async fn add_steps(&mut self, place: &Place<'_>, history: &History, change: &Change) -> Result<(), Error> {
+        let values = read_values(place, history, change).await?;
+        let mut restored = Vec::new();
+        for written in &change.parameters {
+            let name = &written.name;
+            self.kept_settings.insert(name.clone(), altered_settings(history, written));
+            match undo(history, written, &values) {
+                Ok(Some(Undo::Delete)) => self.proposal.steps.push(Step::deletion(name, history.listing[name].number)),
+                Ok(Some(Undo::Restore(earlier))) => restored.push(earlier),
+                Ok(None) => {}
+                Err(obstacle) => {
+                    self.obstacles.insert(name.clone(), obstacle);
+                }
+            }
+        }
+
+        let plans = earlier::plans(place.api, &restored).await.map_err(crate::Error::Destination)?;
+        for (Earlier { name, restored, .. }, planned) in restored.into_iter().zip(plans) {
+            let mut plan = match planned {
+                Ok(plan) => plan,
+                Err(exposure) => {
+                    self.obstacles.insert(name, Obstacle::WouldExpose(exposure));
+                    continue;
+                }
+            };
+            if history.version(&name, restored.number).is_some_and(Version::has_customer_key) {
+                self.kept_settings.entry(name.clone()).or_default().retain(|setting| *setting != "key");
+            }
+            self.proposal.notes.append(&mut plan.notes);
+            self.proposal.steps.push(Step {
+                name,
+                action: Action::Update,
+                restored_version: Some(restored.number),
+                plan,
+            });
+        }
+
+        self.kept_settings.retain(|_, settings| !settings.is_empty());
+        self.proposal.steps.sort_by(|one, other| one.name.cmp(&other.name));
+        Ok(())
+    }
+
+    /// Says that other batches stay, if there may be some.
+    pub fn batches_warning(&self) -> Option<String> {
+        let ids = self.other_batches.join(", ");
+        (!ids.is_empty())
+            .then(|| format!("warning: this change may be one batch of a larger import. These are not undone: {ids}"))
     }
 
     /// Returns the full names of the parameters that it deletes for good.
@@ -145,14 +195,21 @@ fn may_be_next_batch(earlier: &Change, later: &Change) -> bool {
         && later.written_at_ms - earlier.written_at_ms <= BATCH_GAP_MS_MAX
 }
 
-fn select(mut changes: Vec<Change>, id: Option<&str>) -> Result<Change, Error> {
-    if let Some(id) = id {
-        changes.retain(|change| change.id == id);
-        if changes.len() != 1 {
-            return Err(Error::NoSuchChange(id.to_owned()));
-        }
+/// Returns the ids of the changes that may be batches of one import with `change`. Other authors can write between them.
+fn other_batches(changes: &[Change], change: &Change) -> Vec<String> {
+    let of_author: Vec<&Change> = changes.iter().filter(|other| other.author == change.author).collect();
+    let mut imports = of_author.chunk_by(|earlier, later| may_be_next_batch(earlier, later));
+    let batches = imports.find(|batches| batches.iter().any(|batch| batch.id == change.id)).unwrap_or_default();
+    batches.iter().map(|batch| batch.id.clone()).filter(|id| *id != change.id).collect()
+}
+
+fn select<'c>(changes: &'c [Change], id: Option<&str>) -> Result<&'c Change, Error> {
+    let Some(id) = id else { return changes.last().ok_or(Error::Empty) };
+    let mut named = changes.iter().filter(|change| change.id == id);
+    match (named.next(), named.next()) {
+        (Some(change), None) => Ok(change),
+        _ => Err(Error::NoSuchChange(id.to_owned())),
     }
-    changes.pop().ok_or(Error::Empty)
 }
 
 /// Reads each parameter of the change before it, after it, and now.
@@ -168,7 +225,7 @@ async fn read_values<'a>(place: &Place<'_>, history: &History, change: &'a Chang
     }
 
     let reads: Vec<_> = wanted.iter().map(|(name, number)| listing::read_value(&format!("{name}:{number}"))).collect();
-    let results = listing::read(place, &reads).await?;
+    let results = listing::read_versions(place, &reads, |_| {}).await?;
 
     let mut values = Values::new();
     for (key, result) in wanted.into_iter().zip(results) {
@@ -182,7 +239,7 @@ async fn read_values<'a>(place: &Place<'_>, history: &History, change: &'a Chang
 }
 
 /// Returns the write that undoes the change of one parameter, or `None` if it has its previous value already.
-fn undo(history: &History, written: &Written, values: &Values<'_>) -> Result<Option<Action>, Obstacle> {
+fn undo(history: &History, written: &Written, values: &Values<'_>) -> Result<Option<Undo>, Obstacle> {
     let name = written.name.as_str();
     let current = history.listing[name].number;
     let value = |number: u64| values[&(name, number)].clone().map_err(|cause| Obstacle::Unreadable(number, cause));
@@ -195,7 +252,7 @@ fn undo(history: &History, written: &Written, values: &Values<'_>) -> Result<Opt
 
     let Some(previous) = written.previous_version else {
         check_unchanged()?;
-        return Ok(Some(Action::Delete));
+        return Ok(Some(Undo::Delete));
     };
     let target = history.version(name, previous).ok_or(Obstacle::VersionDropped(previous))?;
     let restored = value(previous)?;
@@ -204,11 +261,14 @@ fn undo(history: &History, written: &Written, values: &Values<'_>) -> Result<Opt
     }
 
     check_unchanged()?;
-    let stays_encrypted = history.version(name, current).is_some_and(|version| version.is_encrypted);
-    if target.is_encrypted && !stays_encrypted {
-        return Err(Obstacle::WouldExpose(previous));
-    }
-    Ok(Some(Action::Update { value: restored, restored_version: Some(previous) }))
+    let newest = history.version(name, current).expect("a history ends with the listed version");
+    let typed = |version: &Version| VersionType { number: version.stamp.number, is_encrypted: version.is_encrypted };
+    Ok(Some(Undo::Restore(Earlier {
+        name: name.to_owned(),
+        value: restored,
+        restored: typed(target),
+        current: typed(newest),
+    })))
 }
 
 fn altered_settings(history: &History, written: &Written) -> Vec<&'static str> {
@@ -265,7 +325,7 @@ mod tests {
     }
 
     fn steps(rollback: &Rollback) -> Vec<String> {
-        rollback.proposal.steps().iter().map(|step| format!("{} {}", step.action.name(), step.name)).collect()
+        rollback.proposal.steps.iter().map(|step| format!("{} {}", step.action.name(), step.name)).collect()
     }
 
     #[test]
@@ -282,14 +342,26 @@ mod tests {
         assert_eq!(named.kept, None);
     }
 
-    #[test]
-    fn the_batches_of_a_first_import_count_as_the_oldest_change() {
-        let change = |&(second, author, count): &(i64, &str, usize)| Change {
-            id: String::new(),
+    /// Its id is its second.
+    fn change(&(second, author, count): &(i64, &str, usize)) -> Change {
+        Change {
+            id: second.to_string(),
             written_at_ms: second * 1_000,
             author: Some(author.to_owned()),
             parameters: vec![Written { name: String::new(), previous_version: None, version: 1 }; count],
-        };
+        }
+    }
+
+    #[test]
+    fn the_other_batches_of_an_import_are_named() {
+        let changes =
+            [(1, "ann", 7), (2, "ann", 1_000), (3, "bob", 1), (4, "ann", 200), (99, "ann", 1)].each_ref().map(change);
+        let others = changes.each_ref().map(|change| other_batches(&changes, change).join(" "));
+        assert_eq!(others, ["", "4", "", "2", ""]);
+    }
+
+    #[test]
+    fn the_batches_of_a_first_import_count_as_the_oldest_change() {
         for (changes, expected) in [
             (&[(1, "ann", 1_000), (2, "ann", 1_000), (3, "ann", 1)][..], Some(Doubt::FirstImport)),
             (&[(1, "ann", 1_000), (2, "ann", 7), (3, "ann", 1)], None),

@@ -120,7 +120,8 @@ impl<'a> Place<'a> {
         }
     }
 
-    pub(crate) fn full_name(&self, name: &str) -> String {
+    /// Returns the name of the parameter or secret that a name within the place stands for.
+    pub fn full_name(&self, name: &str) -> String {
         format!("{}{name}", self.path)
     }
 

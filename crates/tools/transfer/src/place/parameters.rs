@@ -183,24 +183,30 @@ impl Reader<'_> {
     fn insert(&mut self, parameters: Vec<Parameter>, described: &[ParameterMetadata]) -> Result<()> {
         (self.progress)(parameters.len());
         for parameter in parameters {
-            let value_type = ValueType::of(parameter.r#type()).ok_or_else(invalid_list)?;
-            let Parameter { name: Some(name), version: Some(version), arn, value, data_type, .. } = parameter else {
-                return Err(invalid_list());
-            };
-            let value = value.ok_or_else(|| ReadError::Invalid(format!("the response has no value for {name}")))?;
-
-            let mut entry =
-                Entry { value, value_type, version: version.to_string(), arn, data_type, ..Entry::default() };
-            if let Some(metadata) = described.iter().find(|metadata| metadata.name() == name) {
-                entry.tier = Tier::of(metadata.tier());
-                entry.allowed_pattern.clone_from(&metadata.allowed_pattern);
-                entry.description.clone_from(&metadata.description);
-                entry.key.clone_from(&metadata.key_id);
-            }
+            let name = parameter.name.clone().ok_or_else(invalid_list)?;
+            let entry = entry_of(parameter, described.iter().find(|metadata| metadata.name() == name))?;
             self.contents.insert(self.place.relative_name(&name), entry, self.keep);
         }
         Ok(())
     }
+}
+
+/// Returns a value, with what DescribeParameters says about it.
+pub fn entry_of(parameter: Parameter, described: Option<&ParameterMetadata>) -> Result<Entry> {
+    let value_type = ValueType::of(parameter.r#type()).ok_or_else(invalid_list)?;
+    let Parameter { name: Some(name), version: Some(version), arn, value, data_type, .. } = parameter else {
+        return Err(invalid_list());
+    };
+    let value = value.ok_or_else(|| ReadError::Invalid(format!("the response has no value for {name}")))?;
+
+    let mut entry = Entry { value, value_type, version: version.to_string(), arn, data_type, ..Entry::default() };
+    if let Some(metadata) = described {
+        entry.tier = Tier::of(metadata.tier());
+        entry.allowed_pattern.clone_from(&metadata.allowed_pattern);
+        entry.description.clone_from(&metadata.description);
+        entry.key.clone_from(&metadata.key_id);
+    }
+    Ok(entry)
 }
 
 fn reads_of<'a>(names: impl Iterator<Item = &'a str>) -> Vec<GetParametersRequest> {

@@ -3,7 +3,7 @@
 use super::own_arn::{self, Arns, PolicyError};
 use super::request::Request;
 use crate::record::Record;
-use crate::{Kind, Note};
+use crate::{Fate, GuardName, Kind, Note};
 use api::Condition;
 use proto::secretsmanager::v1::DeleteSecretRequest;
 use proto::ssm::v1::DeleteParameterRequest;
@@ -45,6 +45,8 @@ pub(crate) struct Write {
     pub parts: Vec<&'static str>,
     /// For the policy of a new secret that has to name the secret's exact ARN. `request` then has a pattern in its place.
     pub unresolved: Option<Original>,
+    /// For a PutParameter whose key the node selects: the earlier version that has the value. Only WriteValues can send that.
+    pub restored_version: Option<u64>,
 }
 
 /// A policy as its source has it.
@@ -86,6 +88,11 @@ impl Plan {
         writes
     }
 
+    /// Says what becomes of one of its guards.
+    pub(crate) fn note(&mut self, guard: GuardName, fate: Fate) {
+        self.notes.push(Note::Guard { subject: self.subject(), guard, fate });
+    }
+
     /// Names the copy for people: `parameter /app/db`.
     pub fn subject(&self) -> String {
         format!("{} {}", self.kind.name(), self.name)
@@ -118,7 +125,7 @@ impl Plan {
 
 impl Write {
     pub fn new(part: &'static str, request: impl Into<Request>) -> Self {
-        Self { request: request.into(), condition: None, parts: vec![part], unresolved: None }
+        Self { request: request.into(), condition: None, parts: vec![part], unresolved: None, restored_version: None }
     }
 
     /// The name of its single call.
@@ -135,6 +142,10 @@ impl Write {
     pub fn item(&self) -> v1::Write {
         let mut item = self.request.item();
         item.if_match = self.condition.as_ref().map(Condition::token);
+        if let Some(version) = self.restored_version {
+            item.roll_back_parameter = item.put_parameter.take();
+            item.restored_version = Some(version.cast_signed());
+        }
         item
     }
 

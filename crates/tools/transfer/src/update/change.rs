@@ -4,12 +4,12 @@ use super::copy::{Selection, Sides};
 use super::draft::{self, Goal};
 use super::edit::{Edit, Obstacle};
 use super::guards::Guards;
-use super::job::{Action, Job, Row};
+use super::job::{Job, Row};
 use super::names::Matching;
 use super::options::{Existing, Options};
 use super::seen::Present;
 use crate::place::{Layout, Place, ValueType};
-use crate::{Error, Note, variable};
+use crate::{Error, variable};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Planned edits.
@@ -74,9 +74,6 @@ pub async fn change<'a>(edits: &[Edit<'a>]) -> Result<Changes<'a>, Error> {
     let problems = job.problems.clone();
     for (edit, row) in edits.iter().zip(&job.rows) {
         job.problems.extend(row.problem.iter().map(|problem| format!("{}: {problem}", edit.resource_name())));
-    }
-    if edits.iter().zip(&job.rows).any(|(edit, row)| edit.source().is_some() && row.action != Action::Unchanged) {
-        job.notes.push(Note::IdentityPolicies);
     }
     Ok(Changes { job, problems, conflicts })
 }

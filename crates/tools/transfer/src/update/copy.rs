@@ -62,9 +62,6 @@ pub async fn copy<'a>(
 
     let mut job = draft::job(to, &current, &goal, options, &guards, &matching);
     job.connect(to.api).await?;
-    if job.values() > 0 {
-        job.notes.extend([Note::IdentityPolicies, Note::Labels]);
-    }
     Ok(job)
 }
 

@@ -4,12 +4,13 @@ use super::guards::{Guards, content_of, resource_of};
 use super::job::{Action, Job, Row};
 use super::names::Matching;
 use super::options::{Existing, Options};
+use super::unchanged::Unchanged;
 use super::{check, fingerprint};
 use crate::limits::REPORTED_MAX;
 use crate::note::Fate;
-use crate::place::{Contents, Entry, Layout, Place, Write, members};
-use crate::plan::{Conflict, Differences, Mode, Plan, plan};
-use crate::resource::{History, Resource, Version};
+use crate::place::{Contents, Entry, Layout, Place, ValueType, Write, members};
+use crate::plan::{Conflict, Differences, Mode, Plan, is_same_key, plan};
+use crate::resource::{History, Resource, Version, customer_key};
 use crate::{Note, Records};
 use api::Condition;
 use std::collections::{BTreeMap, BTreeSet};
@@ -72,6 +73,8 @@ pub(super) fn job<'a>(
 
     let mut job = draft.job;
     job.rows.sort_by(|one, other| one.name.cmp(&other.name));
+    job.unchanged = Unchanged::of(place, current, &job.rows);
+    job.notes = merged(std::mem::take(&mut job.notes));
     count_unseen(&mut job.notes, place);
     job
 }
@@ -151,7 +154,8 @@ impl Draft<'_, '_> {
     fn add_plan(&mut self, write: &Write<'_>, action: Action) -> Result<Action, Conflict> {
         let listed = write.previous.or(self.current.without_value.get(write.name));
         let listed = listed.map(|entry| resource_of(self.place, write.name, entry));
-        let mut plan = match self.plan(write, self.guards.copies.get(write.name).or(listed.as_ref())) {
+        let present = self.guards.copies.get(write.name).or(listed.as_ref());
+        let mut plan = match self.plan(write, present) {
             Err(Conflict::Differs { .. }) if action == Action::Unchanged && self.options.existing == Existing::Skip => {
                 return Ok(Action::Skip);
             }
@@ -164,11 +168,34 @@ impl Draft<'_, '_> {
             }
             self.job.notes.push(note);
         }
+        if let Some(present) = present.filter(|_| self.options.existing == Existing::Overwrite) {
+            self.note_ignored_options(write, present, &plan);
+        }
         if plan.is_empty() {
             return Ok(action);
         }
         self.job.plans.push(plan);
         Ok(if action == Action::Unchanged { Action::Update } else { action })
+    }
+
+    /// `--type` and `--key` are for new names. Whoever overwrites with them expects that the value ends up so.
+    fn note_ignored_options(&mut self, write: &Write<'_>, present: &Resource, plan: &Plan) {
+        let mut note = |option| self.job.notes.push(Note::OptionIgnored { option, names: vec![plan.name.clone()] });
+        if self.options.new_type.is_some_and(|new_type| new_type != write.new.value_type) {
+            note("type");
+        }
+
+        let Some(key) = &self.options.key else { return };
+        let is_encrypted = |entry: &Entry| entry.value_type == ValueType::SecureString;
+        let gets_first_key = is_encrypted(write.new) && write.previous.is_some_and(|previous| !is_encrypted(previous));
+        let keeps_other_key = match present.key.seen() {
+            Some(Some(own)) => own != key && !is_same_key(own, key),
+            Some(None) => customer_key(Some(key.clone())).is_some(),
+            None => !plan.is_empty(),
+        };
+        if keeps_other_key && !gets_first_key {
+            note("key");
+        }
     }
 
     fn plan(&self, write: &Write<'_>, present: Option<&Resource>) -> Result<Plan, Conflict> {
@@ -224,6 +251,20 @@ fn explain(name: &str, conflict: &Conflict) -> String {
         Conflict::Differs { .. } => format!("{name} {conflict}. --overwrite replaces it"),
         _ => format!("{name} {conflict}"),
     }
+}
+
+/// Makes one note of those that say the same about several values.
+fn merged(notes: Vec<Note>) -> Vec<Note> {
+    let (listing, mut others): (Vec<Note>, Vec<Note>) =
+        notes.into_iter().partition(|note| matches!(note, Note::KeyPolicy { .. } | Note::OptionIgnored { .. }));
+    let mut merged: Vec<Note> = Vec::new();
+    for note in listing {
+        if !merged.iter_mut().any(|earlier| earlier.absorb(&note)) {
+            merged.push(note);
+        }
+    }
+    others.append(&mut merged);
+    others
 }
 
 /// A caller who may not read a guard of one value often may not for any. Many such notes become one with their number.

@@ -1,11 +1,10 @@
 //! Settings as a source. They have values and perhaps types, and no guards.
 
 use super::draft::{self, Goal, Wanted};
-use super::guards::Guards;
 use super::job::Job;
 use super::names::Matching;
 use super::options::Options;
-use super::{nested, prune};
+use super::{nested, prune, renames};
 use crate::place::{Entry, Keep, Layout, Place, ValueType};
 use crate::{Error, Kind, Note, Progress};
 use serde::de::IgnoredAny;
@@ -73,7 +72,8 @@ pub async fn import<'a>(
         goal.removed = prune::removed(place, &current, &goal.wanted, &kept)?;
     }
 
-    let mut job = draft::job(place, &current, &goal, options, &Guards::none(place), &matching);
+    let guards = renames::guards(place, &current, &goal).await?;
+    let mut job = draft::job(place, &current, &goal, options, &guards, &matching);
     job.connect(place.api).await?;
     Ok(job)
 }

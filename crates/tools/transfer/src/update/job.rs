@@ -1,11 +1,13 @@
 //! The planned update of a place: what happens to each name, and the writes.
 
+use super::unchanged::Unchanged;
 use crate::execute::{AfterFailure, Destination, Outcome};
 use crate::plan::{Delivery, Plan};
 use crate::resource::{Tier, ValueType};
 use crate::{Error, Note, Progress};
 use api::{Api, CallError};
 use serde::Serialize;
+use std::collections::BTreeMap;
 
 /// A planned update. Each write is conditional on the version that was read.
 pub struct Job<'a> {
@@ -25,6 +27,30 @@ pub struct Job<'a> {
     pub(super) if_exists: Option<Plan>,
     /// True if it must not fall back to batches or single calls.
     pub(super) is_one_write: bool,
+    /// Read again after the writes.
+    pub(super) unchanged: Option<Unchanged<'a>>,
+}
+
+/// The result of a job that has run.
+#[derive(Debug, Default)]
+pub struct Stored {
+    /// The notes that have arisen during the run.
+    pub notes: Vec<Note>,
+    /// The id of the atomic write that has changed a value, by its full name. Only writes with versions of parameters have one.
+    pub change_ids: BTreeMap<String, String>,
+}
+
+impl Stored {
+    /// Each id once. There are several if the job went in batches.
+    pub fn distinct_change_ids(&self) -> Vec<String> {
+        let mut ids: Vec<String> = Vec::new();
+        for id in self.change_ids.values() {
+            if !ids.contains(id) {
+                ids.push(id.clone());
+            }
+        }
+        ids
+    }
 }
 
 /// What happens to one name. It has no value.
@@ -60,6 +86,20 @@ pub enum Action {
     Delete,
 }
 
+impl Action {
+    /// As in JSON.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Create => "create",
+            Self::Update => "update",
+            Self::Unchanged => "unchanged",
+            Self::Skip => "skip",
+            Self::Empty => "empty",
+            Self::Delete => "delete",
+        }
+    }
+}
+
 /// A value that the server would not store.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Rejection {
@@ -81,6 +121,7 @@ impl<'a> Job<'a> {
             plans: Vec::new(),
             if_exists: None,
             is_one_write: false,
+            unchanged: None,
         }
     }
 
@@ -147,19 +188,32 @@ impl<'a> Job<'a> {
         Ok(failed.map(|(plan, failure)| Rejection { full_name: plan.name.clone(), cause: failure.cause }).collect())
     }
 
-    /// Makes the writes, all or none unless a note says otherwise. Returns the notes that have arisen during the run. `progress` counts
-    /// the values that are stored.
+    /// Makes the writes, all or none unless a note says otherwise. `progress` counts the values that are stored.
     ///
     /// # Errors
-    /// [`Error::Problems`], [`Error::Write`]. A job that has to be one write has [`Error::Rejected`] and [`Error::Unconfirmed`] instead.
-    pub async fn run(&self, progress: Progress<'_>) -> Result<Vec<Note>, Error> {
+    /// [`Error::Problems`], [`Error::Overtaken`], [`Error::Write`]. A job that has to be one write has [`Error::Rejected`] and
+    /// [`Error::Unconfirmed`] instead of the last.
+    pub async fn run(&self, progress: Progress<'_>) -> Result<Stored, Error> {
         self.check()?;
-        let Some(destination) = &self.destination else { return Ok(Vec::new()) };
+        let Some(destination) = &self.destination else { return Ok(Stored::default()) };
+        let mut stored = self.write(destination, progress).await?;
+
+        let Some(unchanged) = &self.unchanged else { return Ok(stored) };
+        match unchanged.overtaken().await {
+            Ok(names) if names.is_empty() => {}
+            Ok(names) => return Err(Error::Overtaken { names, change_ids: stored.distinct_change_ids() }),
+            Err(cause) => stored.notes.push(Note::Unverified(cause.to_string())),
+        }
+        Ok(stored)
+    }
+
+    async fn write(&self, destination: &Destination<'_>, progress: Progress<'_>) -> Result<Stored, Error> {
         let plans: Vec<&Plan> = self.plans.iter().collect();
         if self.is_one_write {
-            destination.write_once(&plans).await?;
+            let change_id = destination.write_once(&plans).await?.change_id;
             progress(plans.len());
-            return Ok(Vec::new());
+            let change_ids = plans.iter().filter_map(|plan| Some((plan.name.clone(), change_id.clone()?))).collect();
+            return Ok(Stored { notes: Vec::new(), change_ids });
         }
 
         let mut report = destination.write(&plans, AfterFailure::Stop, progress).await;
@@ -177,9 +231,10 @@ impl<'a> Job<'a> {
                 first_cause.get_or_insert(&failure.cause);
             }
         }
-        let Some(cause) = first_cause.cloned() else { return Ok(report.notes) };
+        let result = Stored { notes: report.notes, change_ids: report.change_ids };
+        let Some(cause) = first_cause.cloned() else { return Ok(result) };
         let stored = report.outcomes.iter().filter(|outcome| **outcome == Outcome::Done).count();
-        Err(Error::Write { failures, cause, stored, total: plans.len() })
+        Err(Error::Write { failures, cause, stored, total: plans.len(), change_ids: result.distinct_change_ids() })
     }
 
     fn replacement(&self, cause: Option<&CallError>) -> Option<&Plan> {

@@ -16,13 +16,17 @@ mod names;
 mod nested;
 mod options;
 mod prune;
+mod renames;
+mod replace;
 mod seen;
+mod unchanged;
 mod unread;
 
 pub use change::{Changes, change};
 pub use copy::{Selection, copy};
 pub use edit::{Edit, Operation};
 pub use import::{Input, import};
-pub use job::{Action, Job, Rejection, Row};
+pub use job::{Action, Job, Rejection, Row, Stored};
 pub use options::{Existing, Options};
+pub(crate) use replace::{Planned, Replacement};
 pub use seen::Seen;

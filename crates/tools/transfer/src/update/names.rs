@@ -71,7 +71,9 @@ impl Matching {
             return;
         }
 
-        if let ([existing], [new]) = (&group.existing[..], &group.new[..]) {
+        if let ([existing], [new]) = (&group.existing[..], &group.new[..])
+            && are_in_one_branch(existing, new)
+        {
             self.renamed.insert((*new).to_owned(), (*existing).to_owned());
             self.notes.push(Note::Matched { name: (*new).to_owned(), existing: (*existing).to_owned() });
             return;
@@ -81,6 +83,32 @@ impl Matching {
         for name in &group.new {
             let problem = format!("{names} would be the same variable, {variable}. Use one name, or --exact-names");
             self.problems.insert((*name).to_owned(), problem);
+        }
+    }
+}
+
+/// True if the folder of one name contains the other name. Names in separate folders, such as `shop/api_key` and `shop-api/key`, can
+/// belong to two applications.
+fn are_in_one_branch(one: &str, other: &str) -> bool {
+    let folder = |name: &str| name[..name.rfind('/').map_or(0, |slash| slash + 1)].to_ascii_lowercase();
+    let (one, other) = (folder(one), folder(other));
+    one.starts_with(&other) || other.starts_with(&one)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_name_stands_for_none_in_a_separate_folder() {
+        for (one, other, expected) in [
+            ("DB_PASSWORD", "db/password", true),
+            ("shop/db_password", "shop/db/password", true),
+            ("Shop/A", "shop/a", true),
+            ("shop/api_key", "shop-api/key", false),
+            ("shop_api/key", "shop-api/key", false),
+        ] {
+            assert_eq!((are_in_one_branch(one, other), are_in_one_branch(other, one)), (expected, expected), "{one}");
         }
     }
 }

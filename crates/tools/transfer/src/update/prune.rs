@@ -2,14 +2,14 @@
 
 use super::draft::{Removed, Wanted};
 use crate::Error;
-use crate::place::{Consistency, Contents, Layout, Place};
+use crate::place::{Consistency, Contents, Place};
 use api::Condition;
 use std::collections::BTreeSet;
 
 /// Returns the values of `current` that are not among `kept`.
 ///
 /// # Errors
-/// [`Error::Problems`] if there are some, and the source has values that may be empty by accident.
+/// [`Error::Problems`] if there are some, and all values of the source are empty.
 pub(super) fn removed(
     place: &Place<'_>,
     current: &Contents,
@@ -23,7 +23,7 @@ pub(super) fn removed(
     let mut names = current.names();
     names.retain(|name| !kept.contains(name));
     if !names.is_empty() {
-        check_values(place, wanted)?;
+        check_values(wanted)?;
     }
 
     let removal = |name: String| {
@@ -56,16 +56,13 @@ pub(super) fn check_source(source: &Contents, current: &Contents, removed: &[Rem
     Ok(())
 }
 
-/// A template whose variables were not set leaves empty values. One that is left out may be the new name of a value that would go.
-fn check_values(place: &Place<'_>, wanted: &[Wanted]) -> Result<(), Error> {
-    let empty: Vec<&Wanted> = wanted.iter().filter(|value| value.entry.value.is_empty()).collect();
-    let stores_them = place.layout == Layout::Members && empty.len() < wanted.len();
-    if empty.is_empty() || stores_them {
+/// A template whose variables were not set leaves only empty values.
+fn check_values(wanted: &[Wanted]) -> Result<(), Error> {
+    if wanted.iter().any(|value| !value.entry.value.is_empty()) {
         return Ok(());
     }
-
     let problem = |Wanted { name, origin, .. }: &Wanted| {
-        format!("{origin}: {name} is empty, so --prune deletes nothing. Give it a value, or remove it")
+        format!("{origin}: {name} is empty, as all values are, so --prune deletes nothing")
     };
-    Err(Error::Problems(empty.into_iter().map(problem).collect()))
+    Err(Error::Problems(wanted.iter().map(problem).collect()))
 }
