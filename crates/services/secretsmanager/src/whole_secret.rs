@@ -73,6 +73,14 @@ impl WholeValue for WholeSecret {
         self.version().is_some_and(|id| destroyed_versions::ids(present, &self.account, &self.record).contains(&id))
     }
 
+    fn is_behind_rotation(&self, existing: Option<&Self>) -> bool {
+        match existing {
+            Some(existing) => has_rotated_since(&self.record, &existing.record),
+            // A deleted secret leaves no trace of its rotations.
+            None => self.record.rotation.as_ref().is_some_and(|rotation| rotation.enabled),
+        }
+    }
+
     fn keys_in_history(&self, present: &dyn View, call: &Call, existing: &Self) -> Option<Vec<ValueKey>> {
         let saved = stages::holder(&self.record.versions, CURRENT).filter(|_| self.arn == existing.arn)?;
         // After a fork, one id can stand for two values.
@@ -152,6 +160,21 @@ impl WholeValue for WholeSecret {
     fn fault(refusal: &Refusal) -> Fault {
         SecretsError::of_refusal(refusal).into()
     }
+}
+
+/// True if a rotation has given `present` a value that is newer than the current one of `saved`.
+fn has_rotated_since(saved: &SecretRecord, present: &SecretRecord) -> bool {
+    let rotated_at = |record: &SecretRecord| record.rotation.as_ref().map_or(0, |rotation| rotation.rotated_at);
+    if rotated_at(present) > rotated_at(saved) {
+        return true;
+    }
+
+    // A promoted replica has no time of rotation. Nor has an unfinished rotation, which may have set its password already.
+    let created_at = stages::holder(&saved.versions, CURRENT).map_or(0, |version| version.created_at);
+    present
+        .versions
+        .iter()
+        .any(|version| version.by_rotation && !version.lacks_value && version.created_at > created_at)
 }
 
 /// The guards of a secret in `view`. `current` are the ciphertexts of its value.
@@ -327,4 +350,34 @@ fn ciphertexts(call: &Call, record: &SecretRecord, version: &Version, sealed: &S
 
 fn keys_of(ciphertexts: &[Ciphertext]) -> Vec<ValueKey> {
     ciphertexts.iter().map(|ciphertext| ciphertext.key.clone()).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A secret whose last version is current.
+    fn secret(rotated_at: u64, mut versions: Vec<Version>) -> SecretRecord {
+        versions.last_mut().expect("a version").stages.push(CURRENT.to_owned());
+        SecretRecord { versions, rotation: Some(Rotation { rotated_at, ..Rotation::default() }), ..Default::default() }
+    }
+
+    #[test]
+    fn has_rotated_since_counts_only_later_rotations() {
+        let stored = |created_at| Version { created_at, ..Version::default() };
+        let rotated = |created_at| Version { by_rotation: true, ..stored(created_at) };
+        let announced = |created_at| Version { lacks_value: true, ..rotated(created_at) };
+
+        let saved = secret(11, vec![rotated(10)]);
+        for (case, present, expected) in [
+            ("stored by a caller", secret(11, vec![rotated(10), stored(20)]), false),
+            ("rotated", secret(21, vec![rotated(10), rotated(20)]), true),
+            ("rotated, and that version is gone", secret(21, vec![stored(30)]), true),
+            ("a promoted replica", secret(0, vec![rotated(20), stored(30)]), true),
+            ("no password was generated", secret(11, vec![announced(20), stored(30)]), false),
+            ("the saved one is from lost writes", secret(6, vec![rotated(5)]), false),
+        ] {
+            assert_eq!(has_rotated_since(&saved, &present), expected, "{case}");
+        }
+    }
 }

@@ -48,6 +48,11 @@ pub trait WholeValue: Sized + Send + Sync {
     /// True if the cluster has destroyed the version of this saved value.
     fn is_destroyed(&self, present: &dyn View) -> bool;
 
+    /// True if a rotation has replaced this saved value. Without an `existing` resource: true if one may have.
+    fn is_behind_rotation(&self, _existing: Option<&Self>) -> bool {
+        false
+    }
+
     /// If the history of `existing` still has the version of this saved value: the keys that decrypt it there.
     fn keys_in_history(&self, present: &dyn View, call: &Call, existing: &Self) -> Option<Vec<ValueKey>>;
 
