@@ -47,6 +47,7 @@ mod removal;
 mod replicas;
 mod reset;
 mod restart;
+mod restored_folders;
 mod restored_values;
 mod revocation;
 mod rolling;

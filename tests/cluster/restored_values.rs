@@ -9,24 +9,27 @@ use serde_json::{Value, json};
 use tests::{ACCOUNT, Cluster, Options};
 
 /// A cluster, with a snapshot file as the source of restores.
-struct Site {
-    cluster: Cluster,
+pub(crate) struct Site {
+    pub(crate) cluster: Cluster,
     root: Client,
 }
 
 impl Site {
-    fn start(nodes: usize) -> Result<Self> {
-        let cluster = Cluster::start_with(Options { nodes, ..Options::default() })?;
-        Ok(Self { root: cluster.client(0), cluster })
+    pub(crate) fn start(nodes: usize) -> Result<Self> {
+        Cluster::start_with(Options { nodes, ..Options::default() }).map(Self::of)
     }
 
-    async fn call(&self, action: &str, request: Value) -> Result<Value> {
+    pub(crate) fn of(cluster: Cluster) -> Self {
+        Self { root: cluster.client(0), cluster }
+    }
+
+    pub(crate) async fn call(&self, action: &str, request: Value) -> Result<Value> {
         let (service, operation) = action.split_once(':').context("an action")?;
         self.root.call(service, operation, &request).await.with_context(|| action.to_owned())
     }
 
     /// Creates a user who may do everything. Returns a policy that denies this user, and the user's client.
-    async fn create_user(&self) -> Result<(String, Client)> {
+    pub(crate) async fn create_user(&self) -> Result<(String, Client)> {
         self.call("iam:CreateUser", json!({ "UserName": "ann" })).await?;
         let allow = document(json!({ "Effect": "Allow", "Action": "*", "Resource": "*" }));
         self.call("iam:PutUserPolicy", json!({ "UserName": "ann", "PolicyName": "all", "PolicyDocument": allow }))
@@ -39,14 +42,14 @@ impl Site {
         Ok((deny, self.cluster.client_of_key(credential, 0)))
     }
 
-    async fn put_secret(&self, version: char, stage: &str) -> Result<()> {
+    pub(crate) async fn put_secret(&self, version: char, stage: &str) -> Result<()> {
         let token = version.to_string().repeat(32);
         let request =
             json!({ "SecretId": "db", "SecretString": version, "ClientRequestToken": token, "VersionStages": [stage] });
         self.call("secretsmanager:PutSecretValue", request).await.map(drop)
     }
 
-    async fn delete_secret(&self) -> Result<()> {
+    pub(crate) async fn delete_secret(&self) -> Result<()> {
         let request = json!({ "SecretId": "db", "ForceDeleteWithoutRecovery": true });
         self.call("secretsmanager:DeleteSecret", request).await.map(drop)
     }
@@ -61,7 +64,7 @@ impl Site {
         Some(self.call("ssm:GetParameter", request).await.ok()?["Parameter"]["Value"].take())
     }
 
-    fn file(&self) -> String {
+    pub(crate) fn file(&self) -> String {
         self.cluster.directory().join("saved").display().to_string()
     }
 
@@ -70,7 +73,7 @@ impl Site {
         self.cluster.zones().len() - 1
     }
 
-    fn save(&self) -> Result<()> {
+    pub(crate) fn save(&self) -> Result<()> {
         self.cluster.wait_level()?;
         self.cluster.operator(self.node(), &["snapshot", "save", &self.file()]).map(drop)
     }
@@ -212,8 +215,7 @@ async fn a_value_is_restored_past_a_guard_only_on_request() -> Result<()> {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs the program of a release: cargo xtask upgrade-test"]
 async fn a_mixed_cluster_restores_only_into_an_existing_resource() -> Result<()> {
-    let cluster = released_cluster()?;
-    let mut site = Site { root: cluster.client(0), cluster };
+    let mut site = Site::of(released_cluster()?);
     let node = site.node();
     ensure!(site.cluster.terminate(node)?, "node {node} did not exit cleanly");
     site.cluster.use_program(node, &tests::program());
@@ -224,6 +226,13 @@ async fn a_mixed_cluster_restores_only_into_an_existing_resource() -> Result<()>
     site.call("ssm:PutParameter", put("first")).await?;
     site.save()?;
     site.call("ssm:PutParameter", put("second")).await?;
+
+    // A node of the release rejects what it does not know, and never restores more instead.
+    for words in [["--parameter", "/db", "--dry-run"].as_slice(), &["--path", "/other", "--yes"]] {
+        let result = site.cluster.operator(0, &[&["restore", "--from", &site.file()], words].concat());
+        ensure!(site.parameter().await == Some("second".into()), "{words:?}: {result:?}");
+    }
+
     site.restore(&["--parameter", "/db"])?;
     ensure!(site.parameter().await == Some("first".into()));
 
@@ -237,8 +246,7 @@ async fn a_mixed_cluster_restores_only_into_an_existing_resource() -> Result<()>
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs the program of a release: cargo xtask upgrade-test"]
 async fn a_version_that_a_release_has_destroyed_stays_destroyed() -> Result<()> {
-    let cluster = released_cluster()?;
-    let mut site = Site { root: cluster.client(0), cluster };
+    let mut site = Site::of(released_cluster()?);
     site.call("secretsmanager:CreateSecret", json!({ "Name": "db" })).await?;
     site.put_secret('a', "AWSCURRENT").await?;
     site.put_secret('b', "AWSCURRENT").await?;

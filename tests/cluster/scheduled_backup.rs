@@ -149,8 +149,10 @@ async fn the_pages_commands_bring_back_a_secret_a_parameter_a_key_and_everything
     let is_drilled = || (cluster.document(2).ok()?["last_backup"]["is_drilled"] == true).then_some(());
     until("the last backup has passed its drill", TIMEOUT, is_drilled)?;
 
-    // Restore the three resources one by one. Each restore is audited.
+    // Restore the three resources one by one. Each restore is audited, but a dry run is none.
     let saved_at = first["saved_at"].as_str().context("a time")?;
+    let previewed = run(&cluster, 2, &command("restore --path", saved_at, &key)?)?;
+    ensure!(previewed["resources"][0]["name"] == "/web/port", "{previewed}");
     for prefix in ["restore --secret", "restore --parameter", "restore --key"] {
         let done = run(&cluster, 2, &command(prefix, saved_at, &key)?)?;
         let outcome = done["resources"][0]["outcome"].as_str().context("an outcome")?;

@@ -17,6 +17,7 @@ mod recover;
 mod region;
 mod reset_policy;
 mod response;
+mod restore;
 mod seal;
 mod shred;
 mod site;
@@ -33,13 +34,11 @@ use account::Account;
 use anyhow::{Context as _, Result, anyhow};
 use cli::output::{note, table};
 use node::admin::AdminClient;
-use node::v1::restore_resources_request::Resource;
 use node::v1::{
     CreateJoinTokenRequest, InitRequest, JoinRequest, JoinResponse, RebuildRequest, RebuildResponse, RemoveRequest,
     RenewNodeCertificateRequest, RotateClusterCaRequest, RotateKeyringRequest, TransferRequest,
 };
 use node::v1::{ReloadRequest, ReloadResponse};
-use node::v1::{RestoreBackupRequest, RestoreResourcesRequest};
 use response::Reply;
 use serde_json::json;
 use std::io::IsTerminal as _;
@@ -178,45 +177,7 @@ async fn run_on_node(socket: &Path, task: &Task) -> Result<Reply> {
         Task::Seal { task } => seal::run(&mut node, task).await,
         Task::Unseal => seal::unseal(&mut node).await,
         Task::Backup { task } => backup::run(&mut node, task).await,
-        Task::Restore {
-            at,
-            secret,
-            parameter,
-            key,
-            account,
-            force,
-            keep_ca,
-            copy,
-            from,
-            from_region,
-            seal_key,
-            seal_config,
-            ignore_guards,
-        } => {
-            let secret = secret.clone().map(Resource::Secret);
-            let parameter = parameter.clone().map(Resource::Parameter);
-            let resource = secret.or(parameter).or_else(|| key.clone().map(Resource::Key));
-            let at = at.map(|at| u64::try_from(at.as_millisecond())).transpose()?;
-            match (resource, account) {
-                (None, None) if *copy => backup::restore_copy(&mut node, at).await,
-                (None, None) => {
-                    backup::restore_all(&mut node, RestoreBackupRequest { at, force: *force, keep_ca: *keep_ca }).await
-                }
-                (resource, account) => {
-                    let request = RestoreResourcesRequest {
-                        at,
-                        account: account.clone().unwrap_or_default(),
-                        resource,
-                        file: String::new(),
-                        region: from_region.clone().unwrap_or_default(),
-                        seal_key: lost_writes::absolute(seal_key.as_deref())?,
-                        seal_config: lost_writes::absolute(seal_config.as_deref())?,
-                        ignore_guards: *ignore_guards,
-                    };
-                    backup::restore(&mut node, request, from.as_deref()).await
-                }
-            }
-        }
+        Task::Restore(arguments) => restore::run(node, arguments).await,
         Task::LostWrites { from, seal_key, seal_config, task } => {
             lost_writes::run(node, from.as_deref(), seal_key.as_deref(), seal_config.as_deref(), task.as_ref()).await
         }

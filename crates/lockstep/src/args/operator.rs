@@ -190,52 +190,8 @@ pub enum Task {
         #[command(subcommand)]
         task: BackupTask,
     },
-    /// Restores data from a scheduled backup: a single resource or an account into the running cluster, or everything to an empty node.
-    Restore {
-        /// The moment to go back to, such as 2026-05-04T12:00:00Z. The last backup before it is used. The default is the last backup.
-        #[arg(long)]
-        at: Option<jiff::Timestamp>,
-        /// The name of a secret. A missing one comes back whole, and any other gets the value as a new version.
-        #[arg(long, group = "resource")]
-        secret: Option<String>,
-        /// The name of a parameter. A missing one comes back whole, and any other gets the value as a new version.
-        #[arg(long, group = "resource")]
-        parameter: Option<String>,
-        /// The id, ARN or alias of a KMS key. One that was lost or deleted, or waits for its deletion, is disabled afterwards. Any other
-        /// gets the material of its lost rotations.
-        #[arg(long, group = "resource")]
-        key: Option<String>,
-        /// The account of the resource. Without a resource, all keys, secrets and parameters of this account are restored. The exit
-        /// code is 3 if one of them could not be.
-        #[arg(long)]
-        account: Option<String>,
-        /// Restores an empty node even if the saved cluster may still run. That cluster then stops: it learns of the
-        /// restore from the bucket.
-        #[arg(long, conflicts_with_all = ["resource", "account"])]
-        force: bool,
-        /// Keeps the cluster's CA, so that clients keep their ca.pem. Do not use this after a theft of a node's disk and seal.
-        #[arg(long, conflicts_with_all = ["resource", "account"])]
-        keep_ca: bool,
-        /// Makes a cluster with its own identity for a drill or staging, beside the running one. It only reads the bucket, and calls no
-        /// rotator, webhook, CA or other Region.
-        #[arg(long, conflicts_with_all = ["resource", "account", "force", "keep_ca"])]
-        copy: bool,
-        /// Takes the resource from a snapshot file that the node can read, or from a backup as `lost-writes` names it.
-        #[arg(long, value_name = "FILE", requires = "resource", conflicts_with = "at")]
-        from: Option<String>,
-        /// Takes a multi-Region key from its related key in this Region.
-        #[arg(long, value_name = "REGION", requires = "key", conflicts_with_all = ["at", "from"])]
-        from_region: Option<String>,
-        /// The seal key of the node that saved the file or backup, if this node's seals cannot decrypt it.
-        #[arg(long, value_name = "FILE", requires = "resource")]
-        seal_key: Option<PathBuf>,
-        /// As --seal-key, for any kind of seal: a file with that node's seal sections, such as its configuration.
-        #[arg(long, value_name = "FILE", requires = "resource")]
-        seal_config: Option<PathBuf>,
-        /// Restores a secret or parameter even if its policy, tags or key may now let more callers read the value.
-        #[arg(long, requires = "resource", conflicts_with = "key")]
-        ignore_guards: bool,
-    },
+    /// Restores data from a scheduled backup: a single resource, a path or an account into the running cluster, or everything to an empty node.
+    Restore(Restore),
     /// Lists what a promotion, a recovery or a restore has lost, and what a file or a backup still has. Exits with code 3 if there is any.
     LostWrites {
         /// A snapshot file that the node can read, or a source from the list. The default is all that this node knows.
@@ -302,6 +258,68 @@ pub enum Task {
         /// The file to create.
         file: PathBuf,
     },
+}
+
+#[derive(Args)]
+pub struct Restore {
+    /// The moment to go back to, such as 2026-05-04T12:00:00Z. The last backup before it is used. The default is the last backup.
+    #[arg(long)]
+    pub at: Option<jiff::Timestamp>,
+    /// The name of a secret. A missing one comes back whole, and any other gets the value as a new version.
+    #[arg(long, group = "resource")]
+    pub secret: Option<String>,
+    /// The name of a parameter. A missing one comes back whole, and any other gets the value as a new version.
+    #[arg(long, group = "resource")]
+    pub parameter: Option<String>,
+    /// Restores each parameter below this path, such as /prod/shop, but no secret. The exit code is 3 if one of them could not be
+    /// restored.
+    #[arg(long, group = "resource", value_parser = parameter_path)]
+    pub path: Option<String>,
+    /// The id, ARN or alias of a KMS key. One that was lost or deleted, or waits for its deletion, is disabled afterwards. Any other
+    /// gets the material of its lost rotations.
+    #[arg(long, group = "resource")]
+    pub key: Option<String>,
+    /// The account of the resource. Without a resource, all keys, secrets and parameters of this account are restored. The exit
+    /// code is 3 if one of them could not be.
+    #[arg(long)]
+    pub account: Option<String>,
+    /// Restores an empty node even if the saved cluster may still run. That cluster then stops: it learns of the
+    /// restore from the bucket.
+    #[arg(long, conflicts_with_all = ["resource", "account"])]
+    pub force: bool,
+    /// Keeps the cluster's CA, so that clients keep their ca.pem. Do not use this after a theft of a node's disk and seal.
+    #[arg(long, conflicts_with_all = ["resource", "account"])]
+    pub keep_ca: bool,
+    /// Makes a cluster with its own identity for a drill or staging, beside the running one. It only reads the bucket, and calls no
+    /// rotator, webhook, CA or other Region.
+    #[arg(long, conflicts_with_all = ["resource", "account", "force", "keep_ca"])]
+    pub copy: bool,
+    /// Takes the resource from a snapshot file that the node can read, or from a backup as `lost-writes` names it.
+    #[arg(long, value_name = "FILE", requires = "resource", conflicts_with = "at")]
+    pub from: Option<String>,
+    /// Takes a multi-Region key from its related key in this Region.
+    #[arg(long, value_name = "REGION", requires = "key", conflicts_with_all = ["at", "from"])]
+    pub from_region: Option<String>,
+    /// The seal key of the node that saved the file or backup, if this node's seals cannot decrypt it.
+    #[arg(long, value_name = "FILE", requires = "resource")]
+    pub seal_key: Option<PathBuf>,
+    /// As --seal-key, for any kind of seal: a file with that node's seal sections, such as its configuration.
+    #[arg(long, value_name = "FILE", requires = "resource")]
+    pub seal_config: Option<PathBuf>,
+    /// Restores a secret or parameter even if its policy, tags or key may now let more callers read the value.
+    #[arg(long, requires = "resource", conflicts_with_all = ["key", "path"])]
+    pub ignore_guards: bool,
+    /// Shows what the restore of a resource, a path or an account would do, and changes nothing.
+    #[arg(long)]
+    pub dry_run: bool,
+    /// Replaces current values without a preview and a question. Without a terminal, --account never asks.
+    #[arg(short, long)]
+    pub yes: bool,
+}
+
+/// An empty variable in a script must not select anything.
+fn parameter_path(text: &str) -> Result<String, &'static str> {
+    if text.starts_with('/') { Ok(text.to_owned()) } else { Err("a path begins with a slash, such as /prod/shop") }
 }
 
 #[derive(Subcommand)]

@@ -1,19 +1,15 @@
-//! `lockstep operator backup` and `lockstep operator restore`: scheduled backups, and restores from them.
+//! `lockstep operator backup`, and the restores of a whole cluster from a scheduled backup.
 
 use super::response::Reply;
 use super::stages::{self, BACKUP, RESTORE};
-use super::{lost_writes, rejected, snapshot};
+use super::{rejected, snapshot};
 use crate::args::BackupTask;
 use cli::output::{confirm, table};
 
 use anyhow::{Context as _, Result, bail};
 use node::admin::AdminClient;
-use node::v1::{
-    Backup, ListBackupsRequest, ListBackupsResponse, RestoreBackupRequest, RestoreResourcesRequest, RestoredResource,
-    RunBackupRequest,
-};
+use node::v1::{Backup, ListBackupsRequest, ListBackupsResponse, RestoreBackupRequest, RunBackupRequest};
 use serde_json::{Value, json};
-use std::collections::BTreeMap;
 
 /// Runs a task with a node.
 pub(super) async fn run(node: &mut AdminClient, task: &BackupTask) -> Result<Reply> {
@@ -96,59 +92,6 @@ pub(super) fn describe_newer(saved_at: u64) -> String {
     )
 }
 
-/// Restores a resource, or all of an account, into the running cluster.
-pub(super) async fn restore(
-    node: &mut AdminClient,
-    mut request: RestoreResourcesRequest,
-    from: Option<&str>,
-) -> Result<Reply> {
-    // `from` names a backup by its time, or else a file.
-    match from.and_then(lost_writes::backup_time) {
-        Some(saved_at) => request.at = Some(saved_at),
-        None => request.file = lost_writes::absolute(from.map(AsRef::as_ref))?,
-    }
-
-    // Without a file or a Region, the source is a scheduled backup.
-    let source = [&*request.file, &request.region].concat();
-    let done = match source.is_empty() {
-        true => stages::show(&RESTORE, node.clone(), node.restore_resources(request)).await,
-        false => node.restore_resources_from(request).await,
-    };
-    let done = done.map_err(rejected)?.into_inner();
-
-    let source = if source.is_empty() { format!("the backup of {}", time(done.saved_at)) } else { source };
-    let mut rows = Vec::new();
-    let mut resources = Vec::new();
-    for RestoredResource { kind, name, outcome, differences, .. } in &done.resources {
-        let remarks: Vec<&str> = std::iter::once(outcome).chain(differences).map(String::as_str).collect();
-        rows.push([kind.clone(), name.clone(), remarks.join("; ")]);
-        resources.push(json!({ "kind": kind, "name": name, "outcome": outcome, "differences": differences }));
-    }
-    let text = table(&["KIND", "NAME", "OUTCOME"], rows);
-    let document =
-        json!({ "saved_at": time(done.saved_at), "resources": resources, "wider_access": done.wider_access });
-    let mut explanation = format!("From {source}: {}.", totals(&done.resources));
-    if !done.wider_access.is_empty() {
-        explanation.push_str("\nNo restore changes these, and they may let more callers read the values than before:");
-        explanation.extend(done.wider_access.iter().map(|name| format!("\n  {name}")));
-    }
-    let response = Reply::value(document, text, explanation).with_warnings(&done.warnings);
-    let has_failure = done.resources.iter().any(|resource| resource.failed);
-    Ok(if has_failure { response.with_finding() } else { response })
-}
-
-/// Counts the resources by outcome. The outcome of a failure is its cause, so all failures count as one outcome.
-fn totals(resources: &[RestoredResource]) -> String {
-    if resources.is_empty() {
-        return "no resources".to_owned();
-    }
-    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
-    for resource in resources {
-        *counts.entry(if resource.failed { "failed" } else { resource.outcome.as_str() }).or_default() += 1;
-    }
-    counts.iter().map(|(outcome, count)| format!("{count} {outcome}")).collect::<Vec<_>>().join("; ")
-}
-
 fn backup_json(backup: &Backup) -> Value {
     json!({
         "saved_at": time(backup.saved_at),
@@ -174,23 +117,4 @@ pub(super) fn time(millis: u64) -> String {
         .and_then(|millis| jiff::Timestamp::from_millisecond(millis).ok())
         .unwrap_or_default()
         .to_string()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_restore_counts_its_outcomes() {
-        let resources =
-            [("restored", false), ("no key", true), ("unchanged", false), ("restored", false), ("denied", true)].map(
-                |(outcome, failed)| RestoredResource {
-                    outcome: outcome.to_owned(),
-                    failed,
-                    ..RestoredResource::default()
-                },
-            );
-        assert_eq!(totals(&resources), "2 failed; 2 restored; 1 unchanged");
-        assert_eq!(totals(&[]), "no resources");
-    }
 }

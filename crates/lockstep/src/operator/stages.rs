@@ -26,6 +26,7 @@ pub(super) const BACKUP: Task = Task {
 };
 pub(super) const RESTORE: Task =
     Task { action: "Restoring", stages: &[Stage::ReadingBytes, Stage::RestoringResources], is_of_leader: false };
+pub(super) const PREVIEW: Task = Task { action: "Previewing", ..RESTORE };
 
 /// Returns the result of `call`. Meanwhile, a terminal shows the stage of its task.
 pub(super) async fn show<T>(task: &Task, mut node: AdminClient, call: impl Future<Output = T>) -> T {
@@ -37,7 +38,7 @@ pub(super) async fn show<T>(task: &Task, mut node: AdminClient, call: impl Futur
     let follow = async {
         loop {
             if let Some(found) = find(task, &mut node).await {
-                line.set_message(describe(&found));
+                line.set_message(describe(task, &found));
             }
             tokio::time::sleep(ASK_EVERY).await;
         }
@@ -59,13 +60,13 @@ async fn find(task: &Task, node: &mut AdminClient) -> Option<Progress> {
     status.progress.into_iter().find(|found| task.stages.contains(&found.stage()))
 }
 
-fn describe(found: &Progress) -> String {
+fn describe(task: &Task, found: &Progress) -> String {
     let (action, unit) = match found.stage() {
         Stage::SavingRows => ("Saving the backup", " rows"),
         Stage::TestingBytes => ("Testing the backup", ""),
         Stage::ComparingRows => ("Comparing the backup", " rows"),
         Stage::ReadingBytes => ("Reading the backup", ""),
-        Stage::RestoringResources | Stage::Unspecified => ("Restoring", " resources"),
+        Stage::RestoringResources | Stage::Unspecified => (task.action, " resources"),
     };
     // An empty unit stands for bytes.
     let amount = |number| if unit.is_empty() { HumanBytes(number).to_string() } else { HumanCount(number).to_string() };

@@ -35,6 +35,21 @@ pub enum RestoreError {
     #[error("the backup has no keys, secrets or parameters of the account {0}")]
     EmptyAccount(AccountId),
     #[error(
+        "the backup of {} has no parameters below {path} in account {account}. If they were deleted before that time, choose \
+         an earlier one with --at: `lockstep operator backup list` shows them. Another account needs --account, and a single \
+         name --parameter or --secret",
+        crate::time(*.saved_at)
+    )]
+    EmptyPath { path: String, account: AccountId, saved_at: u64 },
+    #[error(
+        "this restore is too large for a preview. Restore smaller parts with --path, or use --yes without --dry-run"
+    )]
+    DryRunTooLarge,
+    #[error("nothing was changed: the source is no longer the one of the preview. Run the command again")]
+    SourceChanged,
+    #[error("it has changed since the preview, and was left alone")]
+    ChangedSincePreview,
+    #[error(
         "{kind} {name} of account {account}, from the backup of {}: {}. --account and --at choose others",
         crate::time(*.saved_at),
         .cause.to_string().trim_end_matches('.')

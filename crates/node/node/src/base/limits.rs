@@ -115,6 +115,8 @@ pub const RESTART_PAUSE: Duration = Duration::from_millis(100);
 
 /// A joining node's clock may differ from the cluster's by this much. A leader whose clock differs by more hands over.
 pub const CLOCK_DIFFERENCE_MAX: Duration = Duration::from_secs(2);
+/// The largest request of an operator's command. A confirmed restore lists each resource of an account.
+pub const ADMIN_REQUEST_BYTES_MAX: usize = 64 * 1024 * 1024;
 /// Keep-alive of an operator's command that waits for its node. A paused node is noticed after twice this time.
 pub const ADMIN_KEEP_ALIVE: Duration = Duration::from_secs(5);
 /// Length of a value in the audit record of an operator's command, in characters: the name of a parameter.

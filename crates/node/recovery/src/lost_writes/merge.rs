@@ -329,7 +329,7 @@ impl Merge {
             return Ok(Outcome::Done(String::new()));
         }
 
-        let Restored { outcome, mut differences } = context.write(comparison, false).await?;
+        let Restored { outcome, mut differences, .. } = context.write(comparison, false).await?;
         differences.insert(0, outcome.to_owned());
         let remark = differences.join("; ");
         Ok(if outcome == PENDING { Outcome::Manual(remark) } else { Outcome::Done(remark) })

@@ -1,22 +1,20 @@
 //! Restores single resources of an account from a backup, into the running cluster.
 //!
-//! `values` moves secrets and parameters, and `keys` KMS keys.
+//! `selection` lists those of a path or an account. `values` moves secrets and parameters, and `keys` KMS keys.
 
 use super::audit::RestoreLog;
 use super::guard_comparison::wider_access;
+use super::selection::is_left_alone;
 use crate::Host;
 use crate::Past;
 use crate::RestoreError;
 use crate::messages::{RestoreResourcesResponse, RestoredResource, progress::Stage};
 use operation::{Body, Call, Fault, Handlers};
 use secretsmanager::WholeSecret;
-use serde_json::{Value, json};
+use serde_json::Value;
 use ssm::WholeParameter;
 use state_machine::account::{self, AccountState};
 use state_machine::{AccountId, Region, Replica as _};
-
-/// Rows of a page when a whole account is restored.
-const PAGE: u64 = 50;
 
 /// The resources to restore.
 pub enum Wanted {
@@ -26,8 +24,12 @@ pub enum Wanted {
     Parameter(String),
     /// A KMS key, by id, ARN or alias.
     Key(String),
+    /// The parameters below a path.
+    Path(String),
     /// Every key, secret and parameter of the account.
     All,
+    /// What the dry run of a path or an account has reported, and no more.
+    Confirmed(RestoreResourcesResponse),
 }
 
 /// The operations of all services, on the tables of the backup and on the present ones.
@@ -50,10 +52,15 @@ pub struct RestoreContext<'a> {
 }
 
 /// What became of a resource.
+#[derive(Default)]
 pub(crate) struct Restored {
     pub(crate) outcome: &'static str,
     /// The guards and other parts of a secret or parameter that are not as they were.
     pub(crate) differences: Vec<String>,
+    /// This field and the following ones are as in [`RestoredResource`].
+    pub(crate) replaces_value: bool,
+    pub(crate) is_behind_rotation: bool,
+    pub(crate) state_before: Option<String>,
 }
 
 /// The outcome for a resource that did not change since the backup.
@@ -62,7 +69,7 @@ pub(crate) const UNCHANGED: &str = "unchanged";
 /// Restores resources. Returns what happened to each. `ignores_guards` applies to a single secret or parameter.
 ///
 /// # Errors
-/// When the backup has no such resource, or it cannot be restored. With [`Wanted::All`], the other resources are restored anyway, and
+/// When the backup has no such resource, or it cannot be restored. Of several resources, the others are restored anyway, and
 /// the response has the errors. Also when the audit record cannot be kept.
 pub async fn restore_resources(
     context: &RestoreContext<'_>,
@@ -72,9 +79,13 @@ pub async fn restore_resources(
     check_not_closed(context.host, &context.account).await?;
     let (kind, name, outcome) = match &wanted {
         Wanted::Key(id) => ("key", id, context.restore_key(id, true).await.map(Restored::from)),
-        Wanted::Parameter(id) => ("parameter", id, context.restore_value::<WholeParameter>(id, ignores_guards).await),
-        Wanted::Secret(id) => ("secret", id, context.restore_value::<WholeSecret>(id, ignores_guards).await),
-        Wanted::All => return Ok(context.response(context.restore_all().await?)),
+        Wanted::Parameter(id) => {
+            ("parameter", id, context.restore_value::<WholeParameter>(id, ignores_guards, None).await)
+        }
+        Wanted::Secret(id) => ("secret", id, context.restore_value::<WholeSecret>(id, ignores_guards, None).await),
+        Wanted::Path(path) => return context.restore_each(context.select_path(path).await?).await,
+        Wanted::All => return context.restore_each(context.select_account().await?).await,
+        Wanted::Confirmed(preview) => return context.restore_each(context.select_confirmed(preview)?).await,
     };
     context.record(kind, name, &outcome)?;
 
@@ -99,14 +110,34 @@ pub(crate) async fn check_not_closed(host: &dyn Host, account: &AccountId) -> Re
 fn restored(kind: &str, name: &str, outcome: Result<Restored, RestoreError>) -> RestoredResource {
     let resource = RestoredResource { kind: kind.to_owned(), name: name.to_owned(), ..RestoredResource::default() };
     match outcome {
-        Ok(Restored { outcome, differences }) => RestoredResource { outcome: outcome.into(), differences, ..resource },
+        Ok(Restored { outcome, differences, replaces_value, is_behind_rotation, state_before }) => RestoredResource {
+            outcome: outcome.into(),
+            differences,
+            replaces_value,
+            is_behind_rotation,
+            state_before,
+            ..resource
+        },
         Err(cause) => RestoredResource { outcome: cause.to_string(), failed: true, ..resource },
+    }
+}
+
+fn rotation_warning(secret: &RestoredResource) -> String {
+    let name = &secret.name;
+    if secret.replaces_value {
+        format!(
+            "secret {name} goes back behind a rotation, so its password may no longer work. The newer value stays as AWSPREVIOUS"
+        )
+    } else {
+        format!(
+            "secret {name} may go back behind a rotation: it is unknown whether one ran between the backup and its deletion"
+        )
     }
 }
 
 impl From<&'static str> for Restored {
     fn from(outcome: &'static str) -> Self {
-        Self { outcome, differences: Vec::new() }
+        Self { outcome, ..Self::default() }
     }
 }
 
@@ -120,32 +151,27 @@ impl RestoreContext<'_> {
         }
     }
 
-    /// Keys first, since secrets and parameters may be encrypted with them.
-    async fn restore_all(&self) -> Result<Vec<RestoredResource>, RestoreError> {
-        let mut all = Vec::new();
-        let keys = kms::customer_keys(&*self.past.local(), &self.account);
-        let secrets = self.names("secretsmanager", "ListSecrets", "SecretList").await?;
-        let parameters = self.names("ssm", "DescribeParameters", "Parameters").await?;
-
-        let total = keys.len() + secrets.len() + parameters.len();
-        let progress = self.host.stages().begin(Stage::RestoringResources, Some(total as u64));
-        for (kind, names) in [("key", keys), ("secret", secrets), ("parameter", parameters)] {
-            for name in names {
-                let outcome = match kind {
-                    "key" => self.restore_key(&name, false).await.map(Restored::from),
-                    "secret" => self.restore_value::<WholeSecret>(&name, false).await,
-                    _ => self.restore_value::<WholeParameter>(&name, false).await,
-                };
-                self.record(kind, &name, &outcome)?;
-                all.push(restored(kind, &name, outcome));
-                progress.add(1);
-            }
+    /// Restores each selected resource, also after one has failed.
+    async fn restore_each(&self, selection: Vec<RestoredResource>) -> Result<RestoreResourcesResponse, RestoreError> {
+        let progress = self.host.stages().begin(Stage::RestoringResources, Some(selection.len() as u64));
+        let mut resources = Vec::new();
+        for selected in selection {
+            let resource = if is_left_alone(&selected) { selected } else { self.restore_selected(&selected).await? };
+            resources.push(resource);
+            progress.add(1);
         }
+        Ok(self.response(resources))
+    }
 
-        if all.is_empty() {
-            return Err(RestoreError::EmptyAccount(self.account.clone()));
-        }
-        Ok(all)
+    async fn restore_selected(&self, selected: &RestoredResource) -> Result<RestoredResource, RestoreError> {
+        let RestoredResource { kind, name, state_before, .. } = selected;
+        let outcome = match kind.as_str() {
+            "key" => self.restore_key(name, false).await.map(Restored::from),
+            "secret" => self.restore_value::<WholeSecret>(name, false, state_before.as_deref()).await,
+            _ => self.restore_value::<WholeParameter>(name, false, state_before.as_deref()).await,
+        };
+        self.record(kind, name, &outcome)?;
+        Ok(restored(kind, name, outcome))
     }
 
     fn response(&self, resources: Vec<RestoredResource>) -> RestoreResourcesResponse {
@@ -155,7 +181,8 @@ impl RestoreContext<'_> {
         let wider_access =
             if has_value { wider_access(&*self.past.local(), &*self.host.replica().local()) } else { Vec::new() };
         let saved_at = self.past.saved_at.as_millis();
-        RestoreResourcesResponse { saved_at, resources, wider_access, warnings: Vec::new() }
+        let warnings = resources.iter().filter(|resource| resource.is_behind_rotation).map(rotation_warning).collect();
+        RestoreResourcesResponse { saved_at, resources, wider_access, warnings }
     }
 
     /// Keeps an audit record, unless nothing had to be changed.
@@ -164,21 +191,6 @@ impl RestoreContext<'_> {
             Ok(done) if done.outcome == UNCHANGED => Ok(()),
             Ok(_) => self.log.record(kind, name, None),
             Err(cause) => self.log.record(kind, name, Some(&cause.to_string())),
-        }
-    }
-
-    /// The names of all resources that an operation listed at that time.
-    async fn names(&self, service: &str, operation: &str, member: &str) -> Result<Vec<String>, RestoreError> {
-        let mut names = Vec::new();
-        let mut request = json!({ "MaxResults": PAGE });
-        loop {
-            let page = self.call_past(service, operation, &request).await?;
-            let listed = page[member].as_array().into_iter().flatten();
-            names.extend(listed.filter_map(|resource| Some(resource["Name"].as_str()?.to_owned())));
-            if page["NextToken"].is_null() {
-                return Ok(names);
-            }
-            request["NextToken"] = page["NextToken"].clone();
         }
     }
 

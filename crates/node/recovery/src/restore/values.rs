@@ -42,6 +42,14 @@ impl<V: WholeValue> Comparison<V> {
     pub(crate) fn is_missing(&self) -> bool {
         matches!(self.step, Step::Recreate(_))
     }
+
+    /// The state of the resource in the cluster. A confirmed restore must find the same one as its preview.
+    fn present_state(&self) -> String {
+        let Step::AddVersion { existing, .. } = &self.step else { return "missing".to_owned() };
+        let version = existing.version().unwrap_or_default();
+        let presence = if existing.cancel_deletion().is_some() { "deleted" } else { "present" };
+        format!("{presence} {version}")
+    }
 }
 
 impl Comparison<secretsmanager::WholeSecret> {
@@ -55,12 +63,18 @@ impl Comparison<secretsmanager::WholeSecret> {
 
 impl RestoreContext<'_> {
     /// Restores the resource with this name or ARN. Unless it `ignores_guards`, it fails if the value may be exposed.
+    /// It also fails if the resource is no longer in its `previewed_state`.
     pub(crate) async fn restore_value<V: WholeValue>(
         &self,
         id: &str,
         ignores_guards: bool,
+        previewed_state: Option<&str>,
     ) -> Result<Restored, RestoreError> {
         let comparison = self.compare::<V>(id, Absence::Deleted).await?;
+        if previewed_state.is_some_and(|state| state != comparison.present_state()) {
+            return Err(RestoreError::ChangedSincePreview);
+        }
+
         let needs_new_version = matches!(&comparison.step, Step::Recreate(recreation) if recreation.needs_new_version);
         let rows = lost_writes::rows_of_lost_value(self, comparison.saved.row(&self.account).into());
         if ignores_guards || check_guarded(&comparison.differences).is_ok() {
@@ -154,13 +168,15 @@ impl RestoreContext<'_> {
         }
         self.check_level(&comparison)?;
 
+        let mut restored = Restored { state_before: Some(comparison.present_state()), ..Restored::default() };
         let Comparison { saved, step, differences: guards, is_destroyed: _ } = comparison;
         let check_guards = || if ignores_guards { Ok(()) } else { check_guarded(&guards) };
-        let mut differences: Vec<String> = guards.iter().map(|difference| difference.text.clone()).collect();
-        let outcome = match step {
+        restored.differences = guards.iter().map(|difference| difference.text.clone()).collect();
+        restored.outcome = match step {
             Step::Recreate(recreation) => {
                 check_guards()?;
-                self.recreate::<V>(recreation, &mut differences).await?
+                restored.is_behind_rotation = saved.is_behind_rotation(None);
+                self.recreate::<V>(recreation, &mut restored.differences).await?
             }
             Step::AddVersion { existing, version, is_current } => {
                 let content = self.saved_content(&saved).await?;
@@ -176,13 +192,15 @@ impl RestoreContext<'_> {
                 match content {
                     Some(content) if version.changes_type || !self.has_content(&existing, &content).await => {
                         check_guards()?;
+                        restored.replaces_value = existing.version().is_some();
+                        restored.is_behind_rotation = saved.is_behind_rotation(Some(&existing));
                         self.add_version(&existing, version.request, content).await?
                     }
                     _ => unchanged,
                 }
             }
         };
-        Ok(Restored { outcome, differences })
+        Ok(restored)
     }
 
     /// Creates a missing resource, if its value can be read afterwards. Adds what does not come back to `differences`.

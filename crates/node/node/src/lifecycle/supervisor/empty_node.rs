@@ -64,7 +64,8 @@ impl Supervisor {
         options: RestoreOptions,
     ) -> Result<RestoreSnapshotResponse, NodeError> {
         if self.member().is_some_and(|member| !member.is_removed()) {
-            let advice = "--secret, --parameter, --key and --account restore single resources of a running cluster";
+            let advice =
+                "--secret, --parameter, --path, --key and --account restore single resources of a running cluster";
             return Err(NodeError::Refused(format!("this node belongs to a cluster already: {advice}")));
         }
 

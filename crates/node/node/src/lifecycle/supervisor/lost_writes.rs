@@ -82,7 +82,7 @@ impl Supervisor {
             let has_newer_source = merged.iter().any(|newer| newer.includes(&position));
             merged.push(position.clone());
             let plan = lost_writes::plan(member.state.clone(), past.clone(), has_newer_source).await?;
-            let services = self.both_services(member, past.clone());
+            let services = self.both_services(member, past.clone(), None);
             let writes =
                 lost_writes::merge(&services.context(member, account_or_first(member, "")?), plan, mode).await?;
             mode.follows_open_revocation |= writes.iter().any(|write| write.is_open_revocation());

@@ -10,15 +10,16 @@ use crate::tasks::hosting::services;
 use access::{Authority, SoftPolicies};
 use audit_record::Recorder;
 use node_backup::inheritance;
-use operation::{Handlers, Host, Service as _};
+use operation::{Call, Handlers, Host, Service as _, Transactions};
 use recovery::Past;
-use recovery::restore::{self, RestoreContext, RestoreLog, Wanted};
+use recovery::restore::{self, DryRun, RestoreContext, RestoreLog, Wanted};
 use state_machine::{AccountId, Region, Replica as _, cluster};
 use std::sync::Arc;
 use tokio::sync::MutexGuard;
 
 /// The services, once on the tables of the past and once on the present ones.
 pub(super) struct BothServices {
+    node: Arc<dyn recovery::Host>,
     past: Arc<Past>,
     then: Handlers,
     now: Handlers,
@@ -36,15 +37,7 @@ impl BothServices {
             account: account.clone(),
             now: member.clock.now(),
         };
-        RestoreContext {
-            host: &*member.state,
-            account,
-            region,
-            past: &self.past,
-            then: &self.then,
-            now: &self.now,
-            log,
-        }
+        RestoreContext { host: &*self.node, account, region, past: &self.past, then: &self.then, now: &self.now, log }
     }
 }
 
@@ -54,6 +47,7 @@ impl Supervisor {
         &self,
         member: &Arc<Member>,
         request: RestoreResourcesRequest,
+        is_dry_run: bool,
     ) -> Result<RestoreResourcesResponse, NodeError> {
         let _claim = lock_scratch_database(member)?;
         let account = account_or_first(member, &request.account)?;
@@ -61,9 +55,16 @@ impl Supervisor {
             Some(Resource::Secret(name)) => Wanted::Secret(name),
             Some(Resource::Parameter(name)) => Wanted::Parameter(name),
             Some(Resource::Key(id)) => Wanted::Key(id),
+            Some(Resource::Path(path)) => Wanted::Path(path),
             None => Wanted::All,
         };
+        let wanted = request.confirmed.map_or(wanted, Wanted::Confirmed);
         if !request.region.is_empty() {
+            if is_dry_run {
+                let reason =
+                    "--from-region has no dry run, because the other Region sends the key. Nothing was changed";
+                return Err(NodeError::Refused(reason.to_owned()));
+            }
             return self.restore_from_region(member, &request.region, &account, wanted).await;
         }
 
@@ -84,10 +85,22 @@ impl Supervisor {
 
         // A deleted value needs the newest level. The backup is chosen first, because a later one may lack that value.
         feature_level::wait_for_raises(member).await;
-        let services = self.both_services(member, past);
-        let restored =
+        let dry_run = if is_dry_run { Some(self.begin_dry_run(member, &account).await?) } else { None };
+        let services = self.both_services(member, past, dry_run.clone());
+        let mut restored =
             restore::restore_resources(&services.context(member, account), wanted, request.ignore_guards).await?;
-        Ok(RestoreResourcesResponse { warnings: opener.warnings(), ..restored })
+        if let Some(dry_run) = dry_run {
+            dry_run.check_size()?;
+        }
+
+        restored.warnings.extend(opener.warnings());
+        Ok(restored)
+    }
+
+    async fn begin_dry_run(&self, member: &Member, account: &AccountId) -> Result<Arc<DryRun>, NodeError> {
+        let transactions = Transactions::new(self.host_of(member).replica, Arc::new(services::machine()));
+        let call = Call::by_service("backup", &self.config().region(), account.clone(), member.clock.now());
+        Ok(Arc::new(DryRun::begin(member.state.clone(), transactions, &call).await?))
     }
 
     async fn restore_from_region(
@@ -108,26 +121,32 @@ impl Supervisor {
         Ok(RestoreResourcesResponse { saved_at: self.clock.now().as_millis(), resources, ..Default::default() })
     }
 
-    pub(super) fn both_services(&self, member: &Member, past: Arc<Past>) -> BothServices {
+    /// With a `dry_run`, the services change and record nothing outside of it.
+    pub(super) fn both_services(&self, member: &Member, past: Arc<Past>, dry_run: Option<Arc<DryRun>>) -> BothServices {
         // Policies are not enforced for the operator, because some allow only an application to use a secret or key.
         let home = Arc::new(self.client_port.home.clone());
         let authority = Authority::new(home, Arc::new(SoftPolicies::new(Box::new(|_, _| {}))));
-        let present = Host { authority, ..self.host_of(member) };
+        let mut present = Host { authority, ..self.host_of(member) };
+        let mut node: Arc<dyn recovery::Host> = member.state.clone();
+        let mut recorder: Arc<dyn Recorder> = self.client_port.recorder();
+        if let Some(dry_run) = &dry_run {
+            present.replica = dry_run.clone();
+            node = dry_run.clone();
+            recorder = dry_run.clone();
+        }
+
         let then = Host { replica: past.clone(), vault: past.vault.clone(), ..present.clone() };
         let handlers = |host| {
             let regions = (self.client_port.other_regions(), Arc::default());
-            services::start(host, regions, member, self.client_port.recorder(), &self.config).0.into_handlers()
+            services::start(host, regions, member, recorder.clone(), &self.config).0.into_handlers()
         };
 
         let mut now = handlers(present);
-        now.extend(member.iam.handlers());
-        BothServices {
-            past,
-            then: handlers(then),
-            now,
-            recorder: self.client_port.recorder(),
-            region: self.config().region(),
+        // IAM runs on the real replica. Only merges call it.
+        if dry_run.is_none() {
+            now.extend(member.iam.handlers());
         }
+        BothServices { node, past, then: handlers(then), now, recorder, region: self.config().region() }
     }
 }
 

@@ -94,7 +94,8 @@ pub(crate) fn serve(host: &Arc<Host>, supervisor: Arc<Supervisor>) -> Result<(),
         .map_err(NodeError::file("cannot protect", &path))?;
 
     let ended = host.ended.clone().cancelled_owned();
-    let service = AdminServiceServer::new(Admin { host: host.clone(), supervisor: supervisor.clone() });
+    let service = AdminServiceServer::new(Admin { host: host.clone(), supervisor: supervisor.clone() })
+        .max_decoding_message_size(limits::ADMIN_REQUEST_BYTES_MAX);
     let connections = UnixListenerStream::new(listener).then(accept::pause_on_error).boxed();
     let server = tonic::transport::Server::builder()
         .add_service(Audited { service, host: host.clone(), supervisor })
@@ -492,18 +493,7 @@ impl AdminService for Admin {
         &self,
         request: Request<RestoreResourcesRequest>,
     ) -> Result<Response<RestoreResourcesResponse>, Status> {
-        let (entry, request) = Entry::split(request);
-        entry.set("at", or_default(request.at)).set("account", &request.account);
-        if !request.file.is_empty() || !request.region.is_empty() {
-            entry.set("from", [&*request.file, &request.region].concat());
-        }
-        match &request.resource {
-            Some(Resource::Secret(name)) => entry.set("secret", name),
-            Some(Resource::Parameter(name)) => entry.set("parameter", name),
-            Some(Resource::Key(id)) => entry.set("key", id),
-            None => &entry,
-        };
-        respond(self.supervisor.restore_resources(self.member()?, request).await)
+        respond(self.supervisor.restore_resources(self.member()?, audited_restore(request), false).await)
     }
 
     async fn restore_resources_from(
@@ -511,6 +501,21 @@ impl AdminService for Admin {
         request: Request<RestoreResourcesRequest>,
     ) -> Result<Response<RestoreResourcesResponse>, Status> {
         self.restore_resources(request).await
+    }
+
+    async fn restore_path(
+        &self,
+        request: Request<RestoreResourcesRequest>,
+    ) -> Result<Response<RestoreResourcesResponse>, Status> {
+        self.restore_resources(request).await
+    }
+
+    /// It has an audit record, unlike other dry runs, because it decrypts values.
+    async fn preview_restore(
+        &self,
+        request: Request<RestoreResourcesRequest>,
+    ) -> Result<Response<RestoreResourcesResponse>, Status> {
+        respond(self.supervisor.restore_resources(self.member()?, audited_restore(request), true).await)
     }
 
     async fn restore_copy(
@@ -719,6 +724,23 @@ impl Admin {
 
 fn respond<T>(done: Result<T, NodeError>) -> Result<Response<T>, Status> {
     done.map(Response::new).map_err(command_failed)
+}
+
+/// Adds the source and the resources of a restore to its audit record, and returns its message.
+fn audited_restore(request: Request<RestoreResourcesRequest>) -> RestoreResourcesRequest {
+    let (entry, request) = Entry::split(request);
+    entry.set("at", or_default(request.at)).set("account", &request.account);
+    if !request.file.is_empty() || !request.region.is_empty() {
+        entry.set("from", [&*request.file, &request.region].concat());
+    }
+    match &request.resource {
+        Some(Resource::Secret(name)) => entry.set("secret", name),
+        Some(Resource::Parameter(name)) => entry.set("parameter", name),
+        Some(Resource::Key(id)) => entry.set("key", id),
+        Some(Resource::Path(path)) => entry.set("path", path),
+        None => &entry,
+    };
+    request
 }
 
 /// An optional number, for an audit record.
