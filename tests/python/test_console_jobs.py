@@ -210,9 +210,10 @@ def test_a_rollback_keeps_the_key_of_its_value(user, unique, is_other_key):
     if is_other_key:
         assert "another customer managed key" in user.finish("Save as a new version", "dialog")
     else:
-        user.submit("Save as a new version")
-    newest = ssm.get_parameter_history(Name=unique, WithDecryption=True)["Parameters"][-1]
-    assert (newest["Value"], newest["KeyId"]) == (("second", other) if is_other_key else ("first", strict))
+        user.press("Save as a new version")
+        user.wait_for(lambda: not user.all("dialog[open]"))
+    [described] = ssm.describe_parameters(ParameterFilters=[{"Key": "Name", "Values": [unique]}])["Parameters"]
+    assert (ssm.get_parameter(Name=unique, WithDecryption=True)["Parameter"]["Value"], described["KeyId"]) == (("second", other) if is_other_key else ("first", strict))
 
 
 def test_a_version_has_an_author_and_can_be_destroyed(user, unique):

@@ -122,7 +122,9 @@ def test_everything_is_copied_once(source, stored, unique):
                                   f"would copy secret {unique}/db (1 secret, 1 tag, 1 policy, 3 versions)"]
     assert told.count("identity policy is not carried") == 1 and told.endswith("\n3 compared, 3 differ, 0 failed\n")
     assert value(names[0]) is None
-    assert source.copy(*only) == (shown.replace("would copy", "copied"), told.replace("3 differ", "3 copied"))
+    copied, told = source.copy(*only)
+    assert copied == shown.replace("would copy", "copied")
+    assert re.search(r"\nThe change id is [0-9a-f]{10}\.\n3 compared, 3 copied, 0 failed\n$", told)
     for each in names:
         assert parameter(ours("ssm"), each) == parameter(source.client("ssm"), each)
     assert secret(ours("secretsmanager"), name) == secret(source.client("secretsmanager"), name)

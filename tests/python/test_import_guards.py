@@ -346,7 +346,7 @@ def test_what_a_parameter_loses_is_named(source, unique):
     arn = theirs.get_parameter(Name=name)["Parameter"]["ARN"]
     theirs.put_resource_policy(ResourceArn=arn, Policy=deny(unique, arn).replace("secretsmanager:GetSecretValue", "ssm:GetParameter"))
 
-    told = source.copy(*only)[1]
+    told = source.copy("--overwrite", *only)[1]
     for guard in ("type SecureString", 'tag "team"', "resource policy"):
         assert f"{guard} is not carried" in told, told
     assert 'tag "team" is not carried over: it is removed' in run(source, "mirror", "--once", *only).stderr

@@ -87,6 +87,8 @@ pub enum RestoreError {
     LessGuarded { differences: Vec<String> },
     #[error("it is back with its last value, but not with this one: {0}")]
     RecreatedWithoutVersion(Box<RestoreError>),
+    #[error("its deletion is cancelled, but it did not get this value: {0}")]
+    UndeletedWithoutVersion(Box<RestoreError>),
     #[error(
         "it has to be created again, and {0}. Remove any older member that is gone for good (lockstep operator remove)"
     )]

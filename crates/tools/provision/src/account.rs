@@ -55,6 +55,11 @@ impl Account {
         Self { api, region: region.to_owned(), name: name.to_owned(), token, condition: None, progress: Arc::default() }
     }
 
+    /// The same client, for which no call has changed anything yet.
+    pub(crate) fn for_next_step(&self) -> Self {
+        Self { progress: Arc::default(), ..self.clone() }
+    }
+
     /// `None` if no call has changed anything. Otherwise the attributes of the resource that was created, as far as they are known.
     pub fn written(&self) -> Option<Attributes> {
         self.progress().written.clone()

@@ -132,7 +132,7 @@ impl<'a> Plan<'a> {
         self.resolve(step.resource).await?;
         let wanted = self.stack.wanted(step.resource, &self.known)?;
         let name = wanted.name.as_deref().context("its name is not known")?;
-        let account = &self.accounts[wanted.account];
+        let account = &self.accounts[wanted.account].for_next_step();
         if step.name.is_none() {
             step.found = resources::find(account, &wanted, name).await?;
             if let Some(found) = &step.found {
@@ -140,19 +140,27 @@ impl<'a> Plan<'a> {
             }
         }
 
+        // A resource can take several calls, and those before a failed one stay.
+        let report = |verb: &str| report_progress(&format!("{verb} {} {name}", step.resource.kind));
+        let report_failure = |_: &anyhow::Error| {
+            if account.written().is_some() {
+                report("partly changed");
+            }
+        };
+
         let verb = match (compare(&wanted, step.found.as_ref())?, &step.found) {
             (Change::Create(edits), _) => {
-                let attributes = resources::create(account, &wanted, name, &edits).await?;
+                let attributes = resources::create(account, &wanted, name, &edits).await.inspect_err(report_failure)?;
                 self.stack.learn(step.resource, attributes, &mut self.known)?;
                 "created"
             }
             (Change::Update(edits), Some(found)) => {
-                resources::change(account, &wanted, name, found, &edits).await?;
+                resources::change(account, &wanted, name, found, &edits).await.inspect_err(report_failure)?;
                 "changed"
             }
             _ => return Ok(()),
         };
-        report_progress(&format!("{verb} {} {name}", step.resource.kind));
+        report(verb);
         Ok(())
     }
 }

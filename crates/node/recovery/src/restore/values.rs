@@ -191,10 +191,14 @@ impl RestoreContext<'_> {
                 }
                 match content {
                     Some(content) if version.changes_type || !self.has_content(&existing, &content).await => {
-                        check_guards()?;
+                        let after_undeletion = |cause| match unchanged {
+                            RESTORED => RestoreError::UndeletedWithoutVersion(Box::new(cause)),
+                            _ => cause,
+                        };
+                        check_guards().map_err(after_undeletion)?;
                         restored.replaces_value = existing.version().is_some();
                         restored.is_behind_rotation = saved.is_behind_rotation(Some(&existing));
-                        self.add_version(&existing, version.request, content).await?
+                        self.add_version(&existing, version.request, content).await.map_err(after_undeletion)?
                     }
                     _ => unchanged,
                 }

@@ -58,6 +58,16 @@ pub(super) async fn change(
     found: &Found,
     edits: &[Edit],
 ) -> Result<()> {
+    let resource =
+        || json!({ "ResourceType": "Parameter", "ResourceId": name }).as_object().cloned().unwrap_or_default();
+    let tag_edit = edits.iter().find(|edit| edit.name == "Tags");
+
+    // A Deny can depend on a tag, so the new value is never without one that it is to have.
+    if let Some(edit) = tag_edit.filter(|edit| !edit.added.is_empty()) {
+        let request = with(resource(), "Tags", added_tags(edit, TAG));
+        account.call("ssm", "AddTagsToResource", request.into()).await?;
+    }
+
     if edits.iter().any(|edit| edit.name != "Tags") {
         // `kept` includes the current KeyId, which only a SecureString may have.
         let mut request = kept(found, wanted, &MEMBERS);
@@ -68,17 +78,9 @@ pub(super) async fn change(
         account.call("ssm", "PutParameter", request.into()).await?;
     }
 
-    let resource =
-        || json!({ "ResourceType": "Parameter", "ResourceId": name }).as_object().cloned().unwrap_or_default();
-    for edit in edits.iter().filter(|edit| edit.name == "Tags") {
-        if !edit.added.is_empty() {
-            let request = with(resource(), "Tags", added_tags(edit, TAG));
-            account.call("ssm", "AddTagsToResource", request.into()).await?;
-        }
-        if !edit.removed.is_empty() {
-            let request = with(resource(), "TagKeys", edit.removed.clone());
-            account.call("ssm", "RemoveTagsFromResource", request.into()).await?;
-        }
+    if let Some(edit) = tag_edit.filter(|edit| !edit.removed.is_empty()) {
+        let request = with(resource(), "TagKeys", edit.removed.clone());
+        account.call("ssm", "RemoveTagsFromResource", request.into()).await?;
     }
     Ok(())
 }

@@ -119,13 +119,18 @@ pub(super) async fn change(account: &Account, name: &str, edits: &[Edit]) -> Res
     if let Some(Value::Object(password_options)) = request.remove("GenerateSecretString") {
         request = with(request, "SecretString", generate(account, password_options).await?);
     }
+
+    // A Deny can depend on a tag, so the new value is never without one that it is to have.
+    if let Some(edit) = edits.iter().find(|edit| edit.name == "Tags" && !edit.added.is_empty()) {
+        account.call(SERVICE, "TagResource", json!({ "SecretId": name, "Tags": added_tags(edit, TAG) })).await?;
+    }
     if !request.is_empty() {
         account.call(SERVICE, "UpdateSecret", with_token(account, with(request, "SecretId", name)).into()).await?;
     }
 
     for edit in edits {
         match edit.name {
-            "Tags" => change_tags(account, name, edit).await?,
+            "Tags" => remove_tags(account, name, edit).await?,
             "ReplicaRegions" => change_replicas(account, name, edit).await?,
             _ => {}
         }
@@ -133,10 +138,7 @@ pub(super) async fn change(account: &Account, name: &str, edits: &[Edit]) -> Res
     Ok(())
 }
 
-async fn change_tags(account: &Account, name: &str, edit: &Edit) -> Result<()> {
-    if !edit.added.is_empty() {
-        account.call(SERVICE, "TagResource", json!({ "SecretId": name, "Tags": added_tags(edit, TAG) })).await?;
-    }
+async fn remove_tags(account: &Account, name: &str, edit: &Edit) -> Result<()> {
     if !edit.removed.is_empty() {
         account.call(SERVICE, "UntagResource", json!({ "SecretId": name, "TagKeys": edit.removed })).await?;
     }
