@@ -7,7 +7,7 @@ use std::fs::File;
 use std::io::{Read as _, Write as _};
 use std::net::TcpListener;
 use std::process::{Child, Command, Output, Stdio};
-use tests::{ACCOUNT, Cluster, Options, program};
+use tests::{ACCOUNT, Cluster, Dev, Options, lockstep, program};
 
 /// The exit code and the JSON document of a command.
 struct Finished {
@@ -189,7 +189,10 @@ async fn the_restore_of_an_account_asks_on_a_terminal_and_does_only_what_it_has_
 
     // Neither a newer value nor a newer backup changes what was confirmed.
     let question = site.restore_on_terminal(&account)?;
-    site.put("/changed-meanwhile", "c").await?;
+    site.call("ssm:DeleteParameter", json!({ "Name": "/changed-meanwhile" })).await?;
+    for _same_version_number in 0..2 {
+        site.put("/changed-meanwhile", "c").await?;
+    }
     site.put("/same", "c").await?;
     site.cluster.operator(0, &["backup", "now"])?;
     let restored = question.respond("y")?;
@@ -202,5 +205,29 @@ async fn the_restore_of_an_account_asks_on_a_terminal_and_does_only_what_it_has_
     let restored = site.restore_in_script(&account)?;
     ensure!(restored.code == Some(0) && site.values(&NAMES).await == "b b c c", "{}", restored.errors);
     ensure!(restored.document["warnings"].to_string().contains("secret db may go back"), "{}", restored.document);
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_dry_run_sends_nothing_to_a_replica() -> Result<()> {
+    let dev = Dev::start_in("us-east-1,eu-west-1")?;
+    let call = async |region: &str, operation: &str, request: Value| -> Result<Value> {
+        let response = dev.json_client(0, region, ACCOUNT)?.call("secretsmanager", operation, request).await?;
+        response.map_err(|error| anyhow::anyhow!("{operation}: {error:?}"))
+    };
+    let node = dev.directory().join("data/us-east-1a").display().to_string();
+    let operator = |words: &[&str]| lockstep(&[&["operator"], words, &["--output", "json", "--node", &node]].concat());
+
+    let secret = json!({ "Name": "db", "SecretString": "a", "ClientRequestToken": "a".repeat(32),
+        "AddReplicaRegions": [{ "Region": "eu-west-1" }] });
+    call("us-east-1", "CreateSecret", secret).await?;
+    operator(&["backup", "now"])?;
+    let newer = json!({ "SecretId": "db", "SecretString": "b", "ClientRequestToken": "b".repeat(32) });
+    call("us-east-1", "PutSecretValue", newer).await?;
+
+    let previewed = operator(&["restore", "--secret", "db", "--account", ACCOUNT, "--dry-run"])?;
+    ensure!(previewed["resources"][0]["replaces_value"] == true, "{previewed}");
+    let replica = call("eu-west-1", "GetSecretValue", json!({ "SecretId": "db" })).await?;
+    ensure!(replica["SecretString"] == "b", "the replica has the value of the dry run");
     Ok(())
 }

@@ -213,7 +213,8 @@ def test_a_rollback_keeps_the_key_of_its_value(user, unique, is_other_key):
         user.press("Save as a new version")
         user.wait_for(lambda: not user.all("dialog[open]"))
     [described] = ssm.describe_parameters(ParameterFilters=[{"Key": "Name", "Values": [unique]}])["Parameters"]
-    assert (ssm.get_parameter(Name=unique, WithDecryption=True)["Parameter"]["Value"], described["KeyId"]) == (("second", other) if is_other_key else ("first", strict))
+    value = ssm.get_parameter(Name=unique, WithDecryption=True)["Parameter"]["Value"]
+    assert (value, described["KeyId"]) == (("second", other) if is_other_key else ("first", strict))
 
 
 def test_a_version_has_an_author_and_can_be_destroyed(user, unique):

@@ -98,6 +98,21 @@ def test_a_rename_names_the_guards_of_the_previous_name(world, ssm, command):
     assert world.values() == {"typo": "v1"}
 
 
+def test_values_that_are_equal_swapped_or_corrected_name_their_guards(world, ssm):
+    world.store(a="same", b="same")
+    ssm.add_tags_to_resource(ResourceType="Parameter", ResourceId=f"{world.path}/a", Tags=[{"Key": "team", "Value": "a"}])
+    world.write("strict", name="secret")
+    world.put("plain", "public", "String")
+    world.write("strict strict", name="pasword")
+    change = "values = {'a2': 'same', 'b2': 'same', 'secret': 'public', 'plain': 'v1', 'password': 'new'}"
+
+    output = told(*world.command("edit", "--dry-run"), EDITOR=editor(change)).replace(world.path, "")
+    assert 'parameter /a to /a2, /b2: warning: its tag "team" is not carried' in output
+    for guard in "type SecureString", f"own KMS key {world.keys['strict']}":
+        assert f"parameter /secret to /plain: warning: its {guard} is not carried" in output
+    assert "customer managed key of the deleted /pasword" in output
+
+
 def test_a_copy_with_guards_names_its_key_once_and_leaves_the_mirrors_tag(world, ssm):
     world.write("strict", name="a")
     world.write("strict", name="b")

@@ -88,7 +88,8 @@ def test_an_empty_setting_stops_a_prune_only_if_its_parameter_exists(unique):
     store("parameters", f"/{unique}", BEFORE)
     words = ["parameter", "import", f"/{unique}", "-", "--prune", "--yes", "--overwrite"]
     assert "cannot become empty" in failure(*words, given=b"port=1\nold=")
-    assert column("action", *words, given=b"port=1\nunused=")["unused"] == "empty"
+    done = run(*words, given=b"port=1\nunused=")
+    assert done.returncode == 0 and b"warning: unused: empty, and not stored" in done.stderr
     assert parameters(f"/{unique}") == {"port": "1"}
 
 

@@ -5,6 +5,7 @@ use crate::output::{self, Output};
 use crate::progress;
 use anyhow::Result;
 use serde_json::json;
+use std::collections::BTreeSet;
 use transfer::describe_change;
 use transfer::place::Place;
 use transfer::update::{Action, Existing, Job, Options, Rejection, Row, Stored};
@@ -40,17 +41,8 @@ pub async fn run(job: &Job<'_>, place: &Place<'_>, arguments: &BulkWrite, form: 
         }
     }
 
-    if form == Output::Json {
-        let change_id = |row: &Row| stored.change_ids.get(&place.full_name(&row.name));
-        let entry = |row: &Row| json!({"name": row.name, "action": row.action, "change_id": change_id(row)});
-        output::print_json_line(&job.rows.iter().map(entry).collect::<Vec<_>>())?;
-    } else {
-        output::print_list(
-            form,
-            ["NAME", "ACTION"],
-            job.rows.iter().map(|row| [json!(row.name), json!(row.action)]).collect(),
-        )?;
-    }
+    print_rows(job, place, &stored, form)?;
+    stored.check()?;
     if !arguments.dry_run {
         output::note(&describe_change(&stored.distinct_change_ids()));
     }
@@ -69,6 +61,20 @@ pub async fn run(job: &Job<'_>, place: &Place<'_>, arguments: &BulkWrite, form: 
         output::note(&format!("{} left out: only the members of a JSON secret can be empty.", count(Action::Empty)));
     }
     Ok(())
+}
+
+fn print_rows(job: &Job<'_>, place: &Place<'_>, stored: &Stored, form: Output) -> std::io::Result<()> {
+    let overtaken: BTreeSet<&String> = stored.overtaken.iter().collect();
+    let action =
+        |row: &Row| if overtaken.contains(&place.full_name(&row.name)) { "conflict" } else { row.action.name() };
+    if form == Output::Table {
+        let rows = job.rows.iter().map(|row| [json!(row.name), json!(action(row))]);
+        return output::print_list(form, ["NAME", "ACTION"], rows.collect());
+    }
+
+    let change_id = |row: &Row| stored.change_ids.get(&place.full_name(&row.name));
+    let entry = |row: &Row| json!({"name": row.name, "action": action(row), "change_id": change_id(row)});
+    output::print_json_line(&job.rows.iter().map(entry).collect::<Vec<_>>())
 }
 
 /// These are only warnings, because a caller who may not write can make a dry run.

@@ -55,6 +55,10 @@ impl WholeValue for WholeSecret {
         stages::holder(&self.record.versions, CURRENT).map(|version| version.version_id.clone())
     }
 
+    fn written_at(&self) -> u64 {
+        stages::holder(&self.record.versions, CURRENT).map_or(0, |version| version.created_at)
+    }
+
     fn read(&self) -> Request {
         Request { operation: "GetSecretValue", members: json!({ "SecretId": self.arn }) }
     }

@@ -36,6 +36,9 @@ pub trait WholeValue: Sized + Send + Sync {
     /// The version of its value, as a conditional write names it. `None` without a value.
     fn version(&self) -> Option<String>;
 
+    /// When that version was written, in milliseconds since the Unix epoch. It tells apart versions with one number or id.
+    fn written_at(&self) -> u64;
+
     /// The call that decrypts its value.
     fn read(&self) -> Request;
 

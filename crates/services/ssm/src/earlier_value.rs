@@ -4,10 +4,12 @@
 //! nor the following ones. Names cannot decide that, because an alias may have moved. The keys of the ciphertexts do.
 
 use crate::SsmError;
+use crate::secure_string::DEFAULT_KEY;
 use crate::selector::SelectedVersion;
 use crate::tables::{ParameterRecord, ParameterType, VersionRecord};
 use crate::whole_parameter::{ciphertext_of, name_of_key};
 use operation::Call;
+use secretsmanager::whole_value::ValueKey;
 use state_machine::View;
 
 /// The key of a new SecureString.
@@ -44,11 +46,14 @@ pub(crate) fn key(
             "Version {number} is a SecureString, and would be stored unencrypted."
         )));
     }
-    if earlier_key.is_default {
+
+    // A version can also name the default key by its ARN.
+    let default_key = ValueKey::named(view, call, DEFAULT_KEY, true);
+    if earlier_key.is(&default_key) {
         return Ok(None);
     }
 
-    match key_of(current).filter(|key| !key.is_default) {
+    match key_of(current).filter(|key| !key.is(&default_key)) {
         None => Ok(Some(VersionKey::named(&name_of_key(view, call, &earlier_key, &earlier.key_id)))),
         Some(current_key) if current_key.is(&earlier_key) => {
             let encrypting = name_of_key(view, call, &current_key, &current.key_id);

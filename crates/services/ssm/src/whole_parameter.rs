@@ -57,6 +57,10 @@ impl WholeValue for WholeParameter {
         Some(self.version.version.to_string())
     }
 
+    fn written_at(&self) -> u64 {
+        self.version.modified_at
+    }
+
     fn read(&self) -> Request {
         let name = format!("{}:{}", self.record.name, self.version.version);
         Request { operation: "GetParameter", members: json!({ "Name": name, "WithDecryption": true }) }

@@ -8,7 +8,7 @@ use crate::execute::Destination;
 use crate::note::{Fate, GuardName};
 use crate::plan::{Differences, Home, Mode, Plan, Request, is_same_key, plan};
 use crate::resource::{Content, History, Resource, ValueType, Version, customer_key};
-use crate::{Error, Kind, Records};
+use crate::{Error, Failure, Kind, Records};
 use api::{Api, CallError};
 use proto::ssm::v1::{GetParameterHistoryRequest, GetParameterHistoryResponse, ParameterType};
 
@@ -57,9 +57,15 @@ pub async fn plans(api: &dyn Api, values: &[Earlier]) -> Result<Vec<Result<Plan,
     }
 
     let tried: Vec<&Plan> = results.iter().filter_map(|result| result.as_ref().ok()).collect();
-    if let Some(conflicts) = conflicts_at_node(api, &tried).await? {
-        for ((earlier, result), _) in encrypted.iter().zip(results).zip(conflicts).filter(|(_, conflicts)| *conflicts) {
-            *result = Err(Exposure::OtherKey(earlier.restored.number));
+    if let Some(failures) = try_at_node(api, &tried).await? {
+        for ((earlier, result), failure) in encrypted.iter().zip(results).zip(failures) {
+            let (Some(failure), Ok(plan)) = (failure, &mut *result) else { continue };
+            if failure.cause.is("KeyConflict") {
+                *result = Err(Exposure::OtherKey(earlier.restored.number));
+            } else {
+                // The real write gets this error, too. A dry run does not show it, and must not vouch for the keys.
+                plan.note(GuardName::Key(None), Fate::NotCompared);
+            }
         }
         return Ok(planned);
     }
@@ -118,8 +124,8 @@ fn plan_write(api: &dyn Api, Earlier { name, value, restored, current }: &Earlie
     Ok(plan)
 }
 
-/// Returns for each plan whether its keys conflict. `None` if the server has no RollBackParameter.
-async fn conflicts_at_node(api: &dyn Api, plans: &[&Plan]) -> Result<Option<Vec<bool>>, CallError> {
+/// Returns the error of each plan in a dry run. `None` if the server has no RollBackParameter.
+async fn try_at_node(api: &dyn Api, plans: &[&Plan]) -> Result<Option<Vec<Option<Failure>>>, CallError> {
     let destination = Destination::connect(api).await?;
     if !destination.has_batches() {
         return Ok(None);
@@ -129,14 +135,7 @@ async fn conflicts_at_node(api: &dyn Api, plans: &[&Plan]) -> Result<Option<Vec<
         Err(cause) if cause.is("Validation") && cause.to_string().contains("exactly one operation") => return Ok(None),
         tried => tried?,
     };
-
-    let failures = destination.dry_run(plans).await?;
-    Ok(Some(
-        failures
-            .iter()
-            .map(|failure| failure.as_ref().is_some_and(|failure| failure.cause.is("KeyConflict")))
-            .collect(),
-    ))
+    destination.dry_run(plans).await.map(Some)
 }
 
 /// Turns the write into a PutParameter. `history` is empty if the caller may not read it.

@@ -39,6 +39,10 @@ pub enum Note {
         /// Their full names.
         names: Vec<String>,
     },
+    /// A job deletes the values with these full names, which have a customer managed key, and creates others under the default key.
+    KeyNotInherited(Vec<String>),
+    /// A job deletes values, and leaves out the empty settings with these names.
+    EmptyBesideDeletion(Vec<String>),
     /// A job has stored its values, and could not read the unchanged ones again, for this reason.
     Unverified(String),
     /// No import from another server carries the policies of users and roles, or resource shares.
@@ -153,6 +157,14 @@ impl fmt::Display for Note {
             ),
             Self::OptionIgnored { option, names } => &format!(
                 "warning: --{option} applies only to new names. These keep their {option}: {}",
+                crate::abridged(names, ", ")
+            ),
+            Self::KeyNotInherited(names) => &format!(
+                "warning: new names get the default key, and not the customer managed key of the deleted {}",
+                crate::abridged(names, ", ")
+            ),
+            Self::EmptyBesideDeletion(names) => &format!(
+                "warning: {}: empty, and not stored. If that is the new name of a deleted value, the value is lost",
                 crate::abridged(names, ", ")
             ),
             Self::Unverified(cause) => &format!("warning: the unchanged values may have changed meanwhile: {cause}"),

@@ -12,7 +12,9 @@ pub(super) fn resembles(key: &str, name: &str) -> bool {
     }
     let key = key.replace(|character: char| !character.is_ascii_alphanumeric(), "").to_ascii_lowercase();
     let name = name.to_ascii_lowercase();
-    key.contains(&name) || strsim::osa_distance(&key, &name) <= TYPOS_MAX
+    // Such as `IfNoneMatch` or `IfVersion`.
+    let is_other_condition = name.starts_with("if") && key.starts_with("if");
+    is_other_condition || key.contains(&name) || strsim::osa_distance(&key, &name) <= TYPOS_MAX
 }
 
 #[cfg(test)]
@@ -31,6 +33,7 @@ mod tests {
             (r#"{"IsDryRun": true}"#, false),
             (r#"{"Options": {"DryRun": true}}"#, false),
             (r#"{"IfMatch": "1"}"#, false),
+            (r#"{"Writes": [{"IfVersion": "1", "DeleteParameter": {"Name": "a"}}]}"#, false),
             (r#"{"Writes": [{"DryRun": true, "DeleteParameter": {"Name": "a"}}]}"#, false),
             (r#"{"Writes": [{"lockstep-if-match": "1", "DeleteParameter": {"Name": "a"}}]}"#, false),
             (r#"{"Writes": [{"DeleteParameter": {"Name": "a", "IfMatch": "1"}}]}"#, false),

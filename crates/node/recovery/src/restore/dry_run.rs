@@ -1,15 +1,15 @@
 //! The dry run of a restore is the real restore, in a transaction that is never committed.
 //!
 //! So it meets every check of the services and of apply, and a value sees the keys that were restored before it. [`DryRun`] stands
-//! in for the node, its replica and its audit trail. None of its methods leads to the log.
+//! in for the node, its replica, its audit trail and the other Regions. So no change leaves it.
 
 use crate::progress::Stages;
 use crate::{Host, HostError, RestoreError, limits};
 use async_trait::async_trait;
 use audit_record::{NotRecorded, Record, Recorder};
 use crypto::Vault;
-use operation::{Call, Transaction, Transactions};
-use state_machine::{Clock, Outcome, Proposal, Replica, Unavailable, View};
+use operation::{Call, NoRegion, RegionCommand, RegionResponse, Regions, Transaction, Transactions};
+use state_machine::{Clock, Outcome, Proposal, Region, Replica, Unavailable, View};
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
 
@@ -59,6 +59,14 @@ impl Replica for DryRun {
 
     async fn propose(&self, proposal: Proposal) -> Result<Outcome, Unavailable> {
         self.transaction.run(self.transactions.propose(proposal)).await
+    }
+}
+
+/// A write of a secret would send its uncommitted version to its replicas.
+#[async_trait]
+impl Regions for DryRun {
+    async fn apply(&self, _region: &Region, _command: RegionCommand) -> Result<RegionResponse, NoRegion> {
+        Err(NoRegion::Unavailable)
     }
 }
 

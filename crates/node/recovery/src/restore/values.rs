@@ -48,7 +48,7 @@ impl<V: WholeValue> Comparison<V> {
         let Step::AddVersion { existing, .. } = &self.step else { return "missing".to_owned() };
         let version = existing.version().unwrap_or_default();
         let presence = if existing.cancel_deletion().is_some() { "deleted" } else { "present" };
-        format!("{presence} {version}")
+        format!("{presence} {version} {}", existing.written_at())
     }
 }
 

@@ -26,7 +26,8 @@ pub(super) fn fault(api: &CallerApi, error: &Error) -> Fault {
             let failure = failures.first().map_or("", String::as_str);
             api.fault(cause, format!("Stopped after at least {stored} of {total} writes: {failure}"))
         }
-        Error::Overtaken { .. } => Fault { message: error.to_string(), ..PreconditionError::Mismatch.into() },
+        // After PreconditionFailedException, nothing is stored.
+        Error::Overtaken { .. } => Fault::new(FaultKind::State, "OvertakenException", error.to_string()),
         _ => Fault::validation(error.to_string()),
     }
 }

@@ -63,6 +63,7 @@ pub(super) async fn run(context: Context, request: ImportValuesRequest) -> Resul
     let (previewed_plan, previewed_outcome) = request.preview_token().split_once('.').unwrap_or_default();
     if previewed_plan == token.plan {
         let stored = plan.job.run(&|_| {}).await.map_err(|error| fault(api, &error))?;
+        stored.check().map_err(|error| fault(api, &error))?;
         response
             .notes
             .extend(stored.notes.iter().filter(|note| !plan.job.notes.contains(note)).map(ToString::to_string));

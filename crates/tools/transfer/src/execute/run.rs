@@ -141,7 +141,7 @@ impl<'a> Run<'a> {
     fn end_batch(&mut self, batch: Vec<usize>, change_id: Option<&str>) {
         for index in batch {
             let plan = self.plans[index];
-            if let Some(id) = change_id.filter(|_| plan.kind == Kind::Parameter) {
+            if let Some(id) = change_id.filter(|_| plan.kind == Kind::Parameter && plan.versions() > 0) {
                 self.report.change_ids.insert(plan.name.clone(), id.to_owned());
             }
             self.end(index, Ok(()));

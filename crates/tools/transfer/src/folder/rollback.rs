@@ -197,9 +197,22 @@ fn may_be_next_batch(earlier: &Change, later: &Change) -> bool {
 
 /// Returns the ids of the changes that may be batches of one import with `change`. Other authors can write between them.
 fn other_batches(changes: &[Change], change: &Change) -> Vec<String> {
-    let of_author: Vec<&Change> = changes.iter().filter(|other| other.author == change.author).collect();
-    let mut imports = of_author.chunk_by(|earlier, later| may_be_next_batch(earlier, later));
-    let batches = imports.find(|batches| batches.iter().any(|batch| batch.id == change.id)).unwrap_or_default();
+    let mut batches: Vec<&Change> = Vec::new();
+    let mut names: BTreeSet<&str> = BTreeSet::new();
+    for next in changes.iter().filter(|other| other.author == change.author) {
+        // An import writes each name once.
+        let continues = batches.last().is_some_and(|last| may_be_next_batch(last, next))
+            && next.parameters.iter().all(|written| !names.contains(written.name.as_str()));
+        if !continues {
+            if batches.iter().any(|batch| batch.id == change.id) {
+                break;
+            }
+            batches.clear();
+            names.clear();
+        }
+        batches.push(next);
+        names.extend(next.parameters.iter().map(|written| written.name.as_str()));
+    }
     batches.iter().map(|batch| batch.id.clone()).filter(|id| *id != change.id).collect()
 }
 
@@ -342,22 +355,24 @@ mod tests {
         assert_eq!(named.kept, None);
     }
 
-    /// Its id is its second.
+    /// Its id is its second, and its names depend on their count.
     fn change(&(second, author, count): &(i64, &str, usize)) -> Change {
         Change {
             id: second.to_string(),
             written_at_ms: second * 1_000,
             author: Some(author.to_owned()),
-            parameters: vec![Written { name: String::new(), previous_version: None, version: 1 }; count],
+            parameters: vec![Written { name: count.to_string(), previous_version: None, version: 1 }; count],
         }
     }
 
     #[test]
     fn the_other_batches_of_an_import_are_named() {
         let changes =
-            [(1, "ann", 7), (2, "ann", 1_000), (3, "bob", 1), (4, "ann", 200), (99, "ann", 1)].each_ref().map(change);
+            [(1, "ann", 7), (2, "ann", 1_000), (3, "bob", 1), (4, "ann", 200), (5, "ann", 1_000), (99, "ann", 1)]
+                .each_ref()
+                .map(change);
         let others = changes.each_ref().map(|change| other_batches(&changes, change).join(" "));
-        assert_eq!(others, ["", "4", "", "2", ""]);
+        assert_eq!(others, ["", "4", "", "2", "", ""]);
     }
 
     #[test]

@@ -1,7 +1,8 @@
 //! Decides on the tags and the policy that only a copy has. An import removes neither.
 //!
 //! The source may have lost such a guard in order to lock somebody out, and then got a new value. The copy would still admit her. So
-//! a new value is a conflict, unless the record shows that the guard was added in the copy.
+//! a new value is a conflict, unless the record shows that the guard was added in the copy. Even then it is named: the record knows
+//! nothing of an import on another machine that has brought only a guard.
 
 use super::conflict::{Conflict, Difference};
 use super::planner::{Planner, holder};
@@ -10,12 +11,21 @@ use crate::note::{Fate, GuardName};
 use crate::record::Record;
 use crate::resource::{CURRENT, History};
 
+/// A guard that a copy keeps.
+pub(super) struct Leftover {
+    guard: GuardName,
+    /// What is said about it if the copy gets a new value.
+    fate: Option<Fate>,
+    /// True if such a value needs `--overwrite`.
+    is_conflict: bool,
+}
+
 impl<'a> Planner<'a> {
     /// Keeps a guard that an import has written, and that the source has lost.
     pub fn keep_imported(&mut self, guard: GuardName) {
         self.note(guard.clone(), Fate::Kept);
         self.next.unexplained.insert(record_name(&guard));
-        self.leftovers.push((guard, Fate::Kept));
+        self.leftovers.push(Leftover { guard, fate: None, is_conflict: true });
     }
 
     /// Keeps a guard that the record does not have as one of the source. `fate` is [`Fate::OnlyHere`] or [`Fate::KeptUnseen`].
@@ -26,10 +36,13 @@ impl<'a> Planner<'a> {
         }
 
         let name = record_name(&guard);
-        if self.record_of_last_import().is_none_or(|record| record.unexplained.contains(&name)) {
+        let is_unexplained = self.record_of_last_import().is_none_or(|record| record.unexplained.contains(&name));
+        if is_unexplained {
             self.next.unexplained.insert(name);
-            self.leftovers.push((guard, fate));
         }
+        // An import works without the permission to read a copy's policy.
+        let is_conflict = is_unexplained && fate != Fate::KeptUnseen;
+        self.leftovers.push(Leftover { guard, fate: Some(fate), is_conflict });
     }
 
     /// Checks the guards that are kept, once the writes are planned.
@@ -37,12 +50,11 @@ impl<'a> Planner<'a> {
         if self.plan.versions() == 0 {
             return Ok(());
         }
-        for (guard, fate) in std::mem::take(&mut self.leftovers) {
-            // An import works without the permission to read a copy's policy.
-            if fate != Fate::KeptUnseen {
+        for Leftover { guard, fate, is_conflict } in std::mem::take(&mut self.leftovers) {
+            if is_conflict {
                 self.check_overwrites(Difference::Leftover(guard.clone()))?;
             }
-            if fate != Fate::Kept {
+            if let Some(fate) = fate {
                 self.note(guard, fate);
             }
         }

@@ -2,6 +2,7 @@
 //! stored without a guard that it is to have, wherever single calls stop.
 
 use super::conflict::{Conflict, Difference};
+use super::leftover::Leftover;
 use super::mode::{Differences, Mode};
 use super::write::{Delivery, Plan, Write};
 use super::{key, parameter, policy, secret, tags};
@@ -21,8 +22,8 @@ pub(super) struct Planner<'a> {
     pub record: Option<&'a Record>,
     /// What this one leaves there.
     pub next: Record,
-    /// The guards that only the copy has, and that may have come from the source.
-    pub leftovers: Vec<(GuardName, Fate)>,
+    /// The guards that only the copy has.
+    pub leftovers: Vec<Leftover>,
     pub plan: Plan,
 }
 

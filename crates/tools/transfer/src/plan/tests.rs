@@ -131,7 +131,8 @@ fn a_new_value_conflicts_with_a_guard_that_may_be_a_leftover() {
         }
 
         for added_here in [records_after(&bare), rebuilt_from(&records_after(&bare))] {
-            assert_eq!(outcome(&changed, Some(&copy), &added_here, Differences::Reject), "PutSecretValue");
+            let copied = plan(&changed, Some(&copy), &added_here, &mode(Differences::Reject)).unwrap();
+            assert_eq!((copied.versions(), copied.notes.len()), (1, 1));
         }
     }
 }

@@ -188,9 +188,10 @@ impl Draft<'_, '_> {
         let Some(key) = &self.options.key else { return };
         let is_encrypted = |entry: &Entry| entry.value_type == ValueType::SecureString;
         let gets_first_key = is_encrypted(write.new) && write.previous.is_some_and(|previous| !is_encrypted(previous));
+        let is_plain = self.place.layout == Layout::Parameters && !is_encrypted(write.new);
         let keeps_other_key = match present.key.seen() {
             Some(Some(own)) => own != key && !is_same_key(own, key),
-            Some(None) => customer_key(Some(key.clone())).is_some(),
+            Some(None) => is_plain || customer_key(Some(key.clone())).is_some(),
             None => !plan.is_empty(),
         };
         if keeps_other_key && !gets_first_key {

@@ -4,7 +4,8 @@ use super::draft::{self, Goal, Wanted};
 use super::job::Job;
 use super::names::Matching;
 use super::options::Options;
-use super::{nested, prune, renames};
+use super::renames::Renames;
+use super::{nested, prune};
 use crate::place::{Entry, Keep, Layout, Place, ValueType};
 use crate::{Error, Kind, Note, Progress};
 use serde::de::IgnoredAny;
@@ -72,8 +73,9 @@ pub async fn import<'a>(
         goal.removed = prune::removed(place, &current, &goal.wanted, &kept)?;
     }
 
-    let guards = renames::guards(place, &current, &goal).await?;
+    let guards = Renames { place, current: &current, goal: &goal, options }.guards().await?;
     let mut job = draft::job(place, &current, &goal, options, &guards, &matching);
+    job.notes.extend(prune::empty_beside_deletions(&job.rows));
     job.connect(place.api).await?;
     Ok(job)
 }

@@ -33,14 +33,28 @@ pub struct Job<'a> {
 
 /// The result of a job that has run.
 #[derive(Debug, Default)]
+#[must_use = "a colleague may have overtaken it"]
 pub struct Stored {
     /// The notes that have arisen during the run.
     pub notes: Vec<Note>,
     /// The id of the atomic write that has changed a value, by its full name. Only writes with versions of parameters have one.
     pub change_ids: BTreeMap<String, String>,
+    /// The full names of the unchanged values that somebody else has changed meanwhile.
+    pub overtaken: Vec<String>,
 }
 
 impl Stored {
+    /// Checks that all values of the job were as planned after its writes.
+    ///
+    /// # Errors
+    /// [`Error::Overtaken`]
+    pub fn check(&self) -> Result<(), Error> {
+        if self.overtaken.is_empty() {
+            return Ok(());
+        }
+        Err(Error::Overtaken { names: self.overtaken.clone(), change_ids: self.distinct_change_ids() })
+    }
+
     /// Each id once. There are several if the job went in batches.
     pub fn distinct_change_ids(&self) -> Vec<String> {
         let mut ids: Vec<String> = Vec::new();
@@ -191,7 +205,7 @@ impl<'a> Job<'a> {
     /// Makes the writes, all or none unless a note says otherwise. `progress` counts the values that are stored.
     ///
     /// # Errors
-    /// [`Error::Problems`], [`Error::Overtaken`], [`Error::Write`]. A job that has to be one write has [`Error::Rejected`] and
+    /// [`Error::Problems`], [`Error::Write`]. A job that has to be one write has [`Error::Rejected`] and
     /// [`Error::Unconfirmed`] instead of the last.
     pub async fn run(&self, progress: Progress<'_>) -> Result<Stored, Error> {
         self.check()?;
@@ -200,8 +214,7 @@ impl<'a> Job<'a> {
 
         let Some(unchanged) = &self.unchanged else { return Ok(stored) };
         match unchanged.overtaken().await {
-            Ok(names) if names.is_empty() => {}
-            Ok(names) => return Err(Error::Overtaken { names, change_ids: stored.distinct_change_ids() }),
+            Ok(names) => stored.overtaken = names,
             Err(cause) => stored.notes.push(Note::Unverified(cause.to_string())),
         }
         Ok(stored)
@@ -212,8 +225,9 @@ impl<'a> Job<'a> {
         if self.is_one_write {
             let change_id = destination.write_once(&plans).await?.change_id;
             progress(plans.len());
-            let change_ids = plans.iter().filter_map(|plan| Some((plan.name.clone(), change_id.clone()?))).collect();
-            return Ok(Stored { notes: Vec::new(), change_ids });
+            let versioned = plans.iter().filter(|plan| plan.versions() > 0);
+            let change_ids = versioned.filter_map(|plan| Some((plan.name.clone(), change_id.clone()?))).collect();
+            return Ok(Stored { change_ids, ..Stored::default() });
         }
 
         let mut report = destination.write(&plans, AfterFailure::Stop, progress).await;
@@ -231,7 +245,7 @@ impl<'a> Job<'a> {
                 first_cause.get_or_insert(&failure.cause);
             }
         }
-        let result = Stored { notes: report.notes, change_ids: report.change_ids };
+        let result = Stored { notes: report.notes, change_ids: report.change_ids, overtaken: Vec::new() };
         let Some(cause) = first_cause.cloned() else { return Ok(result) };
         let stored = report.outcomes.iter().filter(|outcome| **outcome == Outcome::Done).count();
         Err(Error::Write { failures, cause, stored, total: plans.len(), change_ids: result.distinct_change_ids() })

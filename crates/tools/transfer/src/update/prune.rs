@@ -1,8 +1,9 @@
 //! Finds the values that a destination has and its source lacks. A source that may be incomplete deletes nothing.
 
 use super::draft::{Removed, Wanted};
-use crate::Error;
+use super::job::{Action, Row};
 use crate::place::{Consistency, Contents, Place};
+use crate::{Error, Note};
 use api::Condition;
 use std::collections::BTreeSet;
 
@@ -54,6 +55,14 @@ pub(super) fn check_source(source: &Contents, current: &Contents, removed: &[Rem
         }
     }
     Ok(())
+}
+
+/// An empty setting is left out. If it is the new name of a value that is deleted, that value is lost.
+pub(super) fn empty_beside_deletions(rows: &[Row]) -> Option<Note> {
+    let empty: Vec<String> =
+        rows.iter().filter(|row| row.action == Action::Empty).map(|row| row.name.clone()).collect();
+    let deletes = rows.iter().any(|row| row.action == Action::Delete);
+    (deletes && !empty.is_empty()).then_some(Note::EmptyBesideDeletion(empty))
 }
 
 /// A template whose variables were not set leaves only empty values.

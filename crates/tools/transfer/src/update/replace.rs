@@ -6,7 +6,7 @@ use super::import::kept_type;
 use super::job::{Job, Row};
 use super::names::Matching;
 use super::options::{Existing, Options};
-use super::renames;
+use super::renames::Renames;
 use crate::place::{Contents, Entry, Place, ValueType};
 use crate::plan::Plan;
 use crate::{Error, Note};
@@ -18,6 +18,7 @@ pub(crate) struct Replacement<'r> {
     place: &'r Place<'r>,
     current: &'r Contents,
     goal: Goal,
+    options: Options,
 }
 
 /// The writes of a [`Replacement`].
@@ -44,7 +45,7 @@ impl<'r> Replacement<'r> {
                 goal.wanted.push(Wanted { origin: format!("{name:?}"), name, entry });
             }
         }
-        Self { place, current, goal }
+        Self { place, current, goal, options: Options { existing: Existing::Overwrite, ..Options::default() } }
     }
 
     /// Returns why it cannot be stored, without a call.
@@ -54,13 +55,13 @@ impl<'r> Replacement<'r> {
 
     /// Plans the writes. Its notes name the guards that a renamed value loses.
     pub async fn plan(&self) -> Result<Planned, Error> {
-        let job = self.job(&renames::guards(self.place, self.current, &self.goal).await?);
+        let Self { place, current, goal, options } = self;
+        let job = self.job(&Renames { place, current, goal, options }.guards().await?);
         job.check()?;
         Ok(Planned { rows: job.rows, plans: job.plans, notes: job.notes })
     }
 
     fn job(&self, guards: &Guards) -> Job<'r> {
-        let options = Options { existing: Existing::Overwrite, ..Options::default() };
-        draft::job(self.place, self.current, &self.goal, &options, guards, &Matching::default())
+        draft::job(self.place, self.current, &self.goal, &self.options, guards, &Matching::default())
     }
 }

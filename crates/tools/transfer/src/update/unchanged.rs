@@ -73,7 +73,7 @@ mod tests {
             |name: &str| Input { name: name.into(), value: "1".into(), value_type: None, origin: String::new() };
         let place = Place::new(Kind::Parameter, "/app", &node)?;
         let job = import(&place, vec![input("a"), input("b")], &Options::default(), &|_| {}).now_or_never().unwrap()?;
-        job.run(&|_| {}).now_or_never().unwrap().map(drop)
+        job.run(&|_| {}).now_or_never().unwrap()?.check()
     }
 
     #[test]

@@ -10,7 +10,7 @@ use crate::tasks::hosting::services;
 use access::{Authority, SoftPolicies};
 use audit_record::Recorder;
 use node_backup::inheritance;
-use operation::{Call, Handlers, Host, Service as _, Transactions};
+use operation::{Call, Handlers, Host, Regions, Service as _, Transactions};
 use recovery::Past;
 use recovery::restore::{self, DryRun, RestoreContext, RestoreLog, Wanted};
 use state_machine::{AccountId, Region, Replica as _, cluster};
@@ -129,7 +129,9 @@ impl Supervisor {
         let mut present = Host { authority, ..self.host_of(member) };
         let mut node: Arc<dyn recovery::Host> = member.state.clone();
         let mut recorder: Arc<dyn Recorder> = self.client_port.recorder();
+        let mut regions: Arc<dyn Regions> = self.client_port.other_regions();
         if let Some(dry_run) = &dry_run {
+            regions = dry_run.clone();
             present.replica = dry_run.clone();
             node = dry_run.clone();
             recorder = dry_run.clone();
@@ -137,7 +139,7 @@ impl Supervisor {
 
         let then = Host { replica: past.clone(), vault: past.vault.clone(), ..present.clone() };
         let handlers = |host| {
-            let regions = (self.client_port.other_regions(), Arc::default());
+            let regions = (regions.clone(), Arc::default());
             services::start(host, regions, member, recorder.clone(), &self.config).0.into_handlers()
         };
 
