@@ -221,11 +221,12 @@ async fn a_dry_run_sends_nothing_to_a_replica() -> Result<()> {
     let secret = json!({ "Name": "db", "SecretString": "a", "ClientRequestToken": "a".repeat(32),
         "AddReplicaRegions": [{ "Region": "eu-west-1" }] });
     call("us-east-1", "CreateSecret", secret).await?;
-    operator(&["backup", "now"])?;
+    let file = dev.directory().join("saved.snapshot").display().to_string();
+    operator(&["snapshot", "save", &file])?;
     let newer = json!({ "SecretId": "db", "SecretString": "b", "ClientRequestToken": "b".repeat(32) });
     call("us-east-1", "PutSecretValue", newer).await?;
 
-    let previewed = operator(&["restore", "--secret", "db", "--account", ACCOUNT, "--dry-run"])?;
+    let previewed = operator(&["restore", "--secret", "db", "--account", ACCOUNT, "--from", &file, "--dry-run"])?;
     ensure!(previewed["resources"][0]["replaces_value"] == true, "{previewed}");
     let replica = call("eu-west-1", "GetSecretValue", json!({ "SecretId": "db" })).await?;
     ensure!(replica["SecretString"] == "b", "the replica has the value of the dry run");
