@@ -146,3 +146,15 @@ def test_an_installation_over_the_volumes_of_voters_is_not_new(config, claim, ex
     spec = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "20Gi"}}}
     api(f"/api/v1/namespaces/{claim}/persistentvolumeclaims", {"metadata": {"name": claim}, "spec": spec})
     assert zones_after(config, claim, "install", CHART, *NEEDED) == expected
+
+
+def test_kubectl_reads_a_bare_export(unique):
+    values = {"PORT": "8080", "QUOTED": "'a' \"b\"", "SPACES": " a # b ", "DOLLAR": "$A\\n=é", "EMPTY": ""}
+    make_client("secretsmanager").create_secret(Name=unique, SecretString=json.dumps(values))
+    file = real.HOME / "bare.env"
+    subprocess.run([PROGRAM, "secret", "export", unique, "--dialect", "bare", "--out", file, "--endpoint", ENDPOINT, "--region", REGION],
+                   check=True)
+
+    words = ["create", "secret", "generic", "shop", "--from-env-file", file, "--dry-run=client", "--output", "json"]
+    created = json.loads(real.run("kubectl", *words, KUBECONFIG=str(real.write("no-cluster", ""))))
+    assert {name: base64.b64decode(value).decode() for name, value in created["data"].items()} == values
