@@ -11,6 +11,7 @@ mod programs;
 mod requests;
 mod services;
 mod sweeps;
+mod walk;
 mod wycheproof;
 
 use anyhow::{Context, Result};

@@ -6,7 +6,7 @@ mod terraform;
 
 use crate::{
     conform, conform_alone, conform_by_challenges, conform_in_dev, conform_with_directory, credentials, issue_publicly,
-    on_one_node, rotate_by_function, with_webhook,
+    on_one_node, rotate_by_function, walk, with_webhook,
 };
 use anyhow::{Context as _, Result};
 use tests::{Cluster, Dev, HttpRelay, Pytest, pytest, pytest_in_dev, scripts};
@@ -205,6 +205,23 @@ fn every_mover_keeps_every_guard() -> Result<()> {
     ];
     let endpoint = &cluster.zones()[1].endpoint;
     pytest(&cluster, &Pytest { script: "test_movers.py", endpoint, arguments: &[], environment: &environment })
+}
+
+#[test]
+fn walks_with_imports_from_openbao_open_and_lose_no_value() -> Result<()> {
+    walk::run("test_walk.py", &["-k", "vault"], &[])
+}
+
+#[test]
+#[ignore = "runs in the soak"]
+fn many_walks_open_and_lose_no_value() -> Result<()> {
+    walk::run("test_walk.py", &[], &[("LOCKSTEP_WALKS", "520")])
+}
+
+#[test]
+#[ignore = "runs in the soak"]
+fn walks_find_planted_defects() -> Result<()> {
+    walk::run("test_walk_planted.py", &[], &[])
 }
 
 #[test]
