@@ -199,7 +199,6 @@ class World:
         self.access_keys = {}
         #: For a site and a name of `KEYS`, the ARN of the key.
         self.keys = {}
-        self.has_moving_alias = set()
 
         # What steps have done, and no observation reads.
         self.denied_folders = set()
@@ -250,8 +249,8 @@ class World:
         if (site, name) not in self.keys:
             created = self.call(ADMIN, site, "kms:CreateKey", Policy=key_policy(self.accounts[site], name))
             self.keys[site, name] = created["KeyMetadata"]["Arn"]
-            if name == "aliased":
-                self.call(ADMIN, site, "kms:CreateAlias", AliasName=RESTRICTED_ALIAS, TargetKeyId=self.keys[site, name])
+            if alias := {"aliased": RESTRICTED_ALIAS, "strict": MOVING_ALIAS}.get(name):
+                self.call(ADMIN, site, "kms:CreateAlias", AliasName=alias, TargetKeyId=self.keys[site, name])
         return self.keys[site, name]
 
     def key_id(self, place, name):
@@ -259,9 +258,7 @@ class World:
         if name == DEFAULT:
             return "alias/aws/ssm" if place.is_parameter else "alias/aws/secretsmanager"
         if name == MOVING:
-            if place.site not in self.has_moving_alias:
-                self.call(ADMIN, place.site, "kms:CreateAlias", AliasName=MOVING_ALIAS, TargetKeyId=self.key_arn(place.site, "strict"))
-                self.has_moving_alias.add(place.site)
+            self.key_arn(place.site, "strict")
             return MOVING_ALIAS
         return name and self.key_arn(place.site, name)
 

@@ -47,7 +47,7 @@ def put_key_policy(turn, key, like):
 
 @step("kms:UpdateAlias", "keys", 3, key=choices.real_key)
 def move_alias(turn, key):
-    turn.world.key_id(EVERYTHING[0], MOVING)
+    turn.world.key_arn(HOME, "strict")
     turn.call(HOME, "kms:UpdateAlias", AliasName=MOVING_ALIAS, TargetKeyId=turn.world.key_arn(HOME, key))
 
 
