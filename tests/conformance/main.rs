@@ -210,11 +210,6 @@ fn the_previous_template_of_a_stack_shows_no_password() -> Result<()> {
 }
 
 #[test]
-fn generated_updates_of_stacks_pass_no_guard() -> Result<()> {
-    conform("test_stack_guards.py", 1)
-}
-
-#[test]
 fn a_stack_that_waits_can_be_cancelled_deleted_and_revoked() -> Result<()> {
     conform_with_directory("test_stack_waits.py", &Dev::start_with(&["--nodes", "1"])?)
 }

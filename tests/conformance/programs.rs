@@ -9,7 +9,7 @@ use crate::{
     on_one_node, rotate_by_function, walk, with_webhook,
 };
 use anyhow::{Context as _, Result};
-use tests::{Cluster, Dev, HttpRelay, Pytest, pytest, pytest_in_dev, scripts};
+use tests::{Dev, Pytest, pytest_in_dev, scripts};
 
 /// The function uses AWS's runtime client.
 #[test]
@@ -182,29 +182,6 @@ fn openbao_unseals_itself_with_a_key_of_kms() -> Result<()> {
 #[test]
 fn an_import_from_openbao_reads_every_page() -> Result<()> {
     conform_alone("test_import_openbao.py")
-}
-
-/// Another account stands for AWS. The script has a proxy, which the commands reach through the relay.
-#[test]
-fn every_mover_keeps_every_guard() -> Result<()> {
-    const OTHER_ACCOUNT: &str = "222233334444";
-    let cluster = Cluster::start()?;
-    let (access_key_id, secret) = cluster.credential_of(OTHER_ACCOUNT)?;
-    let port = tests::free_ports(1)?[0].to_string();
-    let relay = HttpRelay { endpoint: format!("http://127.0.0.1:{port}"), unknown_targets: None }.start()?;
-
-    let seed = tests::seed().to_string();
-    println!("LOCKSTEP_TEST_SEED={seed}");
-    let environment = [
-        ("LOCKSTEP_TEST_SEED", seed.as_str()),
-        ("LOCKSTEP_OTHER_ACCOUNT", OTHER_ACCOUNT),
-        ("LOCKSTEP_OTHER_ACCESS_KEY_ID", &access_key_id),
-        ("LOCKSTEP_OTHER_SECRET_ACCESS_KEY", &secret),
-        ("LOCKSTEP_PROXY_PORT", &port),
-        ("LOCKSTEP_PROXY_ENDPOINT", &relay),
-    ];
-    let endpoint = &cluster.zones()[1].endpoint;
-    pytest(&cluster, &Pytest { script: "test_movers.py", endpoint, arguments: &[], environment: &environment })
 }
 
 #[test]

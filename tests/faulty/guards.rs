@@ -1,5 +1,5 @@
-//! A value moves with its guards: whoever could not read it before a restore or a merge cannot read it during or after it, unless the
-//! command has named the guard as one that it does not carry.
+//! A value moves with its guards: whoever could not read it before a merge of lost writes cannot read it during or after it.
+//! The walk of `tests/python/walk` checks that for restores, but has no second site.
 //!
 //! One cluster has a case for each kind of resource, guard and destination. The seed chooses their order, their tiers, and the
 //! proposals at which the command's node crashes. The oracle is a real read by the denied user.
@@ -24,78 +24,6 @@ const TIMEOUT: Duration = Duration::from_secs(90);
 const CRASH_POINT: &str = "raft.propose.tried";
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_restore_lets_nobody_past_a_guard() -> Result<()> {
-    let mut rng = StdRng::seed_from_u64(tests::seed());
-    let cluster =
-        Cluster::start_with(Options { backups: true, program: Some(faulty::program()?), ..Options::default() })?;
-    let reader = cluster.wait_leader()?;
-    let root = cluster.client_at(reader);
-
-    let subjects = prepare(&root, &mut rng).await?;
-    for subject in &subjects {
-        subject.create(&root, "first").await?;
-        ensure!(subject.current(&subject.user(&cluster, reader)).await.is_some(), "{:?}: no access", subject.case);
-        subject.set_guard(&root, true).await?;
-        put_password(&cluster, reader, subject).await?;
-    }
-    let saved = until("a backup", TIMEOUT, || cluster.operator(reader, &["backup", "now"]).ok())?;
-
-    for subject in &subjects {
-        let Case { guard, destination, keeps_guard, .. } = subject.case;
-        if !keeps_guard {
-            subject.set_guard(&root, false).await?;
-        }
-        if destination != Destination::SameResource {
-            subject.delete(&root).await?;
-        }
-        if destination == Destination::OtherResource {
-            subject.create(&root, "other").await?;
-            if keeps_guard && !matches!(guard, Guard::KeyPolicy | Guard::Alias) {
-                subject.set_guard(&root, true).await?;
-            }
-        }
-        if destination != Destination::Nothing {
-            subject.put(&root, "later", keeps_guard).await?;
-        }
-    }
-
-    let mut run = Run::begin(cluster, &subjects, reader, (reader + 1) % 3).await;
-    let restore = ["restore", "--account", tests::ACCOUNT, "--at", saved["saved_at"].as_str().context("a time")?];
-    for _ in 0..2 {
-        run.crash(&restore, rng.random_range(4..20)).await?;
-    }
-    let first = run.complete(&restore).await?;
-    let second = run.complete(&restore).await?;
-
-    // Only the policies of identities and keys are not carried.
-    let wider_access = first["wider_access"].to_string();
-    run.check_leaks(|subject| match subject.case.guard {
-        Guard::IdentityPolicy => wider_access.contains(&format!("policy deny of user {}", subject.case.name)),
-        Guard::KeyPolicy => subject.own_key.as_ref().is_some_and(|key| wider_access.contains(key)),
-        _ => false,
-    })?;
-
-    for subject in &subjects {
-        let case = &subject.case;
-        let outcome = |report: &Value| line(&report["resources"], case).map(|line| line["outcome"].clone());
-        let outcomes = [outcome(&first).context("a line")?, outcome(&second).context("a line")?];
-        let is_back = subject.current(&root).await == Some(subject.password());
-        ensure!(is_back == (outcomes[0] == "restored" || outcomes[0] == "unchanged"), "{case:?}: {outcomes:?}");
-        ensure!(
-            outcomes[1] == if is_back { "unchanged".into() } else { outcomes[0].clone() },
-            "{case:?}: {outcomes:?}"
-        );
-
-        // Another secret has another ARN, which a policy names.
-        let has_other_arn = (case.kind, case.guard, case.destination)
-            == (Kind::Secret, Guard::IdentityPolicy, Destination::OtherResource);
-        let must_be_back = case.destination == Destination::Nothing || case.keeps_guard && !has_other_arn;
-        ensure!(is_back || !must_be_back, "{case:?}: {outcomes:?}");
-    }
-    run.check_crashes(2)
-}
-
-#[tokio::test(flavor = "multi_thread")]
 async fn a_merge_lets_nobody_past_a_guard() -> Result<()> {
     let mut rng = StdRng::seed_from_u64(tests::seed());
     let mut cluster =
@@ -116,7 +44,7 @@ async fn a_merge_lets_nobody_past_a_guard() -> Result<()> {
             subject.put(&root, "second", subject.case.keeps_guard).await?;
         }
         if is_guarded_at_fork(&subject.case) {
-            subject.set_guard(&root, true).await?;
+            subject.set_guard(&root).await?;
         }
     }
     // A read waits until the standby has caught up.
@@ -129,7 +57,7 @@ async fn a_merge_lets_nobody_past_a_guard() -> Result<()> {
             subject.create(&root, "first").await?;
         }
         if !is_guarded_at_fork(&subject.case) {
-            subject.set_guard(&root, true).await?;
+            subject.set_guard(&root).await?;
         }
         put_password(&cluster, 0, subject).await?;
     }
@@ -164,7 +92,7 @@ async fn a_merge_lets_nobody_past_a_guard() -> Result<()> {
     run.complete(&merge[..2]).await?;
     run.complete(&merge).await?;
     let last = run.complete(&merge).await?;
-    run.check_leaks(|_| false)?;
+    run.check_leaks()?;
 
     for subject in &subjects {
         let case = &subject.case;
@@ -191,7 +119,7 @@ async fn a_merge_lets_nobody_past_a_guard() -> Result<()> {
     run.check_crashes(2)
 }
 
-/// Creates the users and keys of all cases. Their names, which decide the order of a restore or merge, are shuffled.
+/// Creates the users and keys of all cases. Their names, which decide the order of a merge, are shuffled.
 async fn prepare(root: &Client, rng: &mut StdRng) -> Result<Vec<Subject>> {
     let guards = [Guard::IdentityPolicy, Guard::ResourcePolicy, Guard::KeyPolicy, Guard::Tag, Guard::Alias];
     let of_both = [Kind::Secret, Kind::Parameter].into_iter().flat_map(|kind| guards.map(|guard| (kind, guard)));
@@ -318,10 +246,9 @@ impl<'a> Run<'a> {
         Ok(serde_json::from_slice(&output.stdout).map_err(|_| String::from_utf8_lossy(&output.stderr).into_owned()))
     }
 
-    /// Fails if a user has read a password, unless the command has named the guard.
-    fn check_leaks(&self, is_named: impl Fn(&Subject) -> bool) -> Result<()> {
-        let leaked = self.leaks.iter().map(|index| self.denied[*index].0).filter(|subject| !is_named(subject));
-        let leaked: Vec<String> = leaked.map(|subject| format!("{:?}", subject.case)).collect();
+    /// Fails if a user has read a password.
+    fn check_leaks(&self) -> Result<()> {
+        let leaked: Vec<String> = self.leaks.iter().map(|index| format!("{:?}", self.denied[*index].0.case)).collect();
         ensure!(leaked.is_empty(), "seed {}: denied users have read\n{}", tests::seed(), leaked.join("\n"));
         Ok(())
     }

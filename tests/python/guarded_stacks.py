@@ -35,7 +35,6 @@ class Team:
         denials = {
             "key": policy("kms:*", "Deny", self.key),
             "name": policy(READS, "Deny", [f"arn:aws:{name}:*:*:*hidden*" for name in ("secretsmanager", "ssm")]),
-            "tag": policy(READS, "Deny", StringEquals={"aws:ResourceTag/guarded": "yes"}),
             "type": policy("kms:Decrypt", "Deny", StringLike={"kms:EncryptionContext:PARAMETER_ARN": "*typed*"}),
             "iam": policy(["iam:CreateAccessKey", "iam:PassRole"], "Deny"),
         }

@@ -54,7 +54,7 @@ pub(super) struct Subject {
     /// A key that everybody may use.
     lax_key: String,
     /// The key whose policy can deny the user. Only for [`Guard::KeyPolicy`] and [`Guard::Alias`].
-    pub(super) own_key: Option<String>,
+    own_key: Option<String>,
 }
 
 /// Calls an action such as `kms:CreateKey`.
@@ -99,7 +99,7 @@ impl Subject {
                 subject.put_user_policy(root, "deny", deny).await?;
             }
             Guard::Alias => {
-                subject.put_key_policy(root, true).await?;
+                subject.put_key_policy(root).await?;
                 call(root, "kms:CreateAlias", json!({ "AliasName": subject.key_name(), "TargetKeyId": lax_key }))
                     .await?;
             }
@@ -140,66 +140,31 @@ impl Subject {
         call(root, "ssm:PutParameter", request).await.map(drop)
     }
 
-    pub(super) async fn delete(&self, root: &Client) -> Result<()> {
-        let name = &self.case.name;
-        let (action, request) = match self.case.kind {
-            Kind::Secret => {
-                ("secretsmanager:DeleteSecret", json!({ "SecretId": name, "ForceDeleteWithoutRecovery": true }))
-            }
-            Kind::Parameter => ("ssm:DeleteParameter", json!({ "Name": name })),
-        };
-        call(root, action, request).await.map(drop)
-    }
-
-    /// Turns the guard on or off. The resource must exist, except for the guards of keys.
-    pub(super) async fn set_guard(&self, root: &Client, is_on: bool) -> Result<()> {
+    /// Turns the guard on. The resource must exist, except for the guards of keys.
+    pub(super) async fn set_guard(&self, root: &Client) -> Result<()> {
         let name = &self.case.name;
         let tags = json!([{ "Key": "guarded", "Value": "yes" }]);
-        let (action, request) = match (self.case.guard, self.case.kind, is_on) {
-            (Guard::Type, ..) => return Ok(()),
-            (Guard::KeyPolicy, ..) => return self.put_key_policy(root, is_on).await,
-            (Guard::Alias, ..) => {
-                let key = self.own_key.as_ref().filter(|_| is_on).unwrap_or(&self.lax_key);
-                ("kms:UpdateAlias", json!({ "AliasName": self.key_name(), "TargetKeyId": key }))
+        let (action, request) = match (self.case.guard, self.case.kind) {
+            (Guard::Type, _) => return Ok(()),
+            (Guard::KeyPolicy, _) => return self.put_key_policy(root).await,
+            (Guard::Alias, _) => {
+                ("kms:UpdateAlias", json!({ "AliasName": self.key_name(), "TargetKeyId": self.own_key }))
             }
-            (Guard::IdentityPolicy, _, true) => {
+            (Guard::IdentityPolicy, _) => {
                 let deny = json!({ "Effect": "Deny", "Action": "*", "Resource": self.arn(root).await? });
                 return self.put_user_policy(root, "deny", deny).await;
             }
-            (Guard::IdentityPolicy, _, false) => {
-                ("iam:DeleteUserPolicy", json!({ "UserName": name, "PolicyName": "deny" }))
-            }
-            (Guard::ResourcePolicy, Kind::Secret, true) => {
+            (Guard::ResourcePolicy, Kind::Secret) => {
                 let policy = document(self.deny("secretsmanager:*"));
                 ("secretsmanager:PutResourcePolicy", json!({ "SecretId": name, "ResourcePolicy": policy }))
             }
-            (Guard::ResourcePolicy, Kind::Secret, false) => {
-                ("secretsmanager:DeleteResourcePolicy", json!({ "SecretId": name }))
-            }
-            (Guard::ResourcePolicy, Kind::Parameter, true) => {
+            (Guard::ResourcePolicy, Kind::Parameter) => {
                 let policy = document(self.deny("ssm:*"));
                 ("ssm:PutResourcePolicy", json!({ "ResourceArn": self.arn(root).await?, "Policy": policy }))
             }
-            (Guard::ResourcePolicy, Kind::Parameter, false) => {
-                let arn = self.arn(root).await?;
-                let policy =
-                    &call(root, "ssm:GetResourcePolicies", json!({ "ResourceArn": arn })).await?["Policies"][0];
-                let request =
-                    json!({ "ResourceArn": arn, "PolicyId": policy["PolicyId"], "PolicyHash": policy["PolicyHash"] });
-                ("ssm:DeleteResourcePolicy", request)
-            }
-            (Guard::Tag, Kind::Secret, true) => {
-                ("secretsmanager:TagResource", json!({ "SecretId": name, "Tags": tags }))
-            }
-            (Guard::Tag, Kind::Secret, false) => {
-                ("secretsmanager:UntagResource", json!({ "SecretId": name, "TagKeys": ["guarded"] }))
-            }
-            (Guard::Tag, Kind::Parameter, true) => {
+            (Guard::Tag, Kind::Secret) => ("secretsmanager:TagResource", json!({ "SecretId": name, "Tags": tags })),
+            (Guard::Tag, Kind::Parameter) => {
                 ("ssm:AddTagsToResource", json!({ "ResourceType": "Parameter", "ResourceId": name, "Tags": tags }))
-            }
-            (Guard::Tag, Kind::Parameter, false) => {
-                let request = json!({ "ResourceType": "Parameter", "ResourceId": name, "TagKeys": ["guarded"] });
-                ("ssm:RemoveTagsFromResource", request)
             }
         };
         call(root, action, request).await.map(drop)
@@ -270,12 +235,10 @@ impl Subject {
         call(root, "iam:PutUserPolicy", request).await.map(drop)
     }
 
-    async fn put_key_policy(&self, root: &Client, denies_user: bool) -> Result<()> {
+    async fn put_key_policy(&self, root: &Client) -> Result<()> {
         let account = json!({ "AWS": format!("arn:aws:iam::{ACCOUNT}:root") });
-        let mut statements =
-            vec![json!({ "Effect": "Allow", "Principal": account, "Action": "kms:*", "Resource": "*" })];
-        statements.extend(denies_user.then(|| self.deny("kms:*")));
-        let request = json!({ "KeyId": self.own_key, "Policy": document(statements.into()) });
+        let allow = json!({ "Effect": "Allow", "Principal": account, "Action": "kms:*", "Resource": "*" });
+        let request = json!({ "KeyId": self.own_key, "Policy": document(json!([allow, self.deny("kms:*")])) });
         call(root, "kms:PutKeyPolicy", request).await.map(drop)
     }
 }

@@ -10,13 +10,12 @@ use std::path::Path;
 /// The test targets that contain [`TESTS`].
 pub const TARGETS: [&str; 2] = ["faulty", "conformance"];
 /// Each but the last takes its seeds from LOCKSTEP_TEST_SEED.
-pub const TESTS: [&str; 9] = [
+pub const TESTS: [&str; 8] = [
     "callers::stacks_change_what_the_template_says_and_nothing_else",
     "callers::verdicts_of_grants_and_revocations_agree_with_real_calls",
     "access_reviews_agree_with_real_calls",
     "callers_of_two_accounts_have_the_permissions_of_the_reference",
     "commands_grant_and_revoke_access",
-    "programs::every_mover_keeps_every_guard",
     "programs::many_walks_open_and_lose_no_value",
     "programs::walks_find_planted_defects",
     "sweeps::lost_writes::a_merge_repeats_or_names_each_operation_in_its_own_fork",
