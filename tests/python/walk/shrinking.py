@@ -15,11 +15,8 @@ def describe(servers, seed, walk, finding):
     shrinker.remove_steps()
     shrinker.remove_arguments()
 
-    lines = [f"# seed {seed}: {shrinker.finding}"]
-    for turn in shrinker.turns:
-        lines.append(str(turn.step))
-    lines += [f"#   {line}" for line in shrinker.turns[-1].output]
-    return "\n".join(lines)
+    output = [f"#   {line}" for line in shrinker.turns[-1].output]
+    return "\n".join([f"# seed {seed}: {shrinker.finding}", *map(str, shrinker.steps), *output])
 
 
 class Shrinker:
@@ -37,19 +34,29 @@ class Shrinker:
         self.attempt([turn.step for turn in self.turns[:-1] if turn.has_succeeded] + self.steps[-1:])
 
         size = len(self.turns) // 2
-        while size:
-            # From the end, because a later step can need an earlier one.
-            end = len(self.turns) - 1
-            while end > 0:
-                start = max(0, end - size)
-                self.attempt(self.steps[:start] + self.steps[end:])
-                end = min(start, len(self.turns) - 1)
+        while size > 1:
+            self.remove_runs(size)
             size //= 2
 
+        # The removal of one step can make another needless.
+        previous = None
+        while self.steps != previous:
+            previous = self.steps
+            self.remove_runs(1)
+
+    def remove_runs(self, size):
+        """Begins at the end, because a later step can need an earlier one."""
+        end = len(self.turns) - 1
+        while end > 0:
+            start = max(0, end - size)
+            self.attempt(self.steps[:start] + self.steps[end:])
+            end = min(start, len(self.turns) - 1)
+
     def remove_arguments(self):
-        for index in reversed(range(len(self.turns))):
-            for name in list(self.steps[index].arguments) if index < len(self.turns) else []:
-                if index < len(self.turns) and is_optional(KINDS[self.steps[index].name].choices.get(name)):
+        for index, step in enumerate(self.steps):
+            for name in step.arguments:
+                # A simpler step can make the list shorter.
+                if index < len(self.turns) and is_optional(KINDS[step.name].choices[name]) and self.steps[index].name == step.name:
                     steps = self.steps
                     arguments = {key: argument for key, argument in steps[index].arguments.items() if key != name}
                     steps[index] = steps[index]._replace(arguments=arguments)
@@ -68,4 +75,4 @@ class Shrinker:
 
 
 def is_optional(choice):
-    return choice.__name__.endswith("_or_none") if callable(choice) else None in (choice or [])
+    return choice.__name__.endswith("_or_none") if callable(choice) else None in choice
