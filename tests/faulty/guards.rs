@@ -6,7 +6,7 @@
 
 mod case;
 
-use anyhow::{Context as _, Result, ensure};
+use anyhow::{Result, ensure};
 use case::{Case, Destination, Guard, Kind, Subject, create_key};
 use client::Client;
 use rand::rngs::StdRng;
