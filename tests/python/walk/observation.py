@@ -201,10 +201,13 @@ class Site:
         return [("DescribeSecret", secret), ("ListSecretVersionIds", secret | {"IncludeDeprecated": True}), ("GetSecretPolicy", secret)]
 
     def secret_version(self, entry):
-        keys = tuple(self.world.key_name(key_id) for key_id in entry.get("KmsKeyIds", []))
+        # After a secret has got another key, either key decrypts a version, and the list shows only the new one.
+        keys = self.world.keys_of_versions[self.name, entry["VersionId"]]
+        keys.update(self.world.key_name(key_id) for key_id in entry.get("KmsKeyIds", []))
+
         # The node removes AWSPENDING some time after a rotation.
         labels = tuple(sorted(set(entry.get("VersionStages", [])) - {"AWSPENDING"}))
-        return Version(entry["VersionId"], None, keys, labels, entry["CreatedDate"])
+        return Version(entry["VersionId"], None, tuple(sorted(keys)), labels, entry["CreatedDate"])
 
     def find_guards(self, versions):
         """Reads each version as Eve, and finds out what guards those that she does not get."""

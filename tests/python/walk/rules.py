@@ -28,7 +28,9 @@ WORDS = {
 #: What an import has copied, such as `(2 versions, 1 tag)`. That names no guard.
 COUNTS = re.compile(r"\((\d+ |versions: )[^)]*\)")
 #: A line that reports a change. An error also names its value, and excuses nothing.
-REPORT_OF_A_CHANGE = re.compile(r"\b((create|update|delete|restore)d?|copied|cancelled|has its default policy)\b|_(COMPLETE|IN_PROGRESS)\b")
+REPORT_OF_A_CHANGE = re.compile(
+    r"\b((create|update|delete|restore)d?|copied|cancelled|partly changed|^changed|has its default policy)\b|_(COMPLETE|IN_PROGRESS)\b"
+)
 
 
 class Finding(NamedTuple):

@@ -14,6 +14,7 @@ Eve may do everything, except change a guard or read what one protects:
 The user `witness` is subject to `KEY` alone. So a real read shows whether a key guards a value, whatever name the value has for it.
 """
 
+import collections
 import contextlib
 import enum
 import itertools
@@ -199,6 +200,8 @@ class World:
         self.access_keys = {}
         #: For a site and a name of `KEYS`, the ARN of the key.
         self.keys = {}
+        #: For a site and the id of a secret's version, the names of all keys that it was seen under.
+        self.keys_of_versions = collections.defaultdict(set)
 
         # What steps have done, and no observation reads.
         self.denied_folders = set()

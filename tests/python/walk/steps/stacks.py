@@ -61,7 +61,7 @@ class Stack:
     has_role: bool
     #: That of an update that has failed, and is not rolled back yet.
     unfinished: Template | None = None
-    seen_events: int = 0
+    seen_events: set[str] = dataclasses.field(default_factory=set)
 
 
 def asks_for_change(turn, previous, template):
@@ -97,9 +97,10 @@ def wait(turn, expected):
     ending = wait_for(lambda: status(turn.world), lambda status: not status.endswith("_IN_PROGRESS"))
     if ending != "DELETE_COMPLETE":
         turn.call(HOME, "cloudformation:DescribeStacks", StackName=STACK_NAME)
-        events = turn.world.call(turn.actor, HOME, "cloudformation:DescribeStackEvents", StackName=STACK_NAME).split("<member>")[:0:-1]
-        turn.output += map(describe_event, events[stack.seen_events :])
-        stack.seen_events = len(events)
+        newest_page = turn.world.call(turn.actor, HOME, "cloudformation:DescribeStackEvents", StackName=STACK_NAME)
+        events = re.findall("<member>(.*?)</member>", newest_page, re.DOTALL)
+        turn.output += [describe_event(event) for event in reversed(events) if event not in stack.seen_events]
+        stack.seen_events.update(events)
 
     if ending in ("UPDATE_COMPLETE", "UPDATE_ROLLBACK_COMPLETE"):
         stack.unfinished = None
@@ -165,7 +166,10 @@ def prepare_update(turn, change, rewords, supplies, fails=False, **properties):
     changes = properties | {"wording": number, "description": number, "shows_password": True}
     template = previous._replace(**{change: changes[change]} | ({"wording": number} if rewords else {}))
     asks_for_change(turn, previous, template)
-    return template, {"StackName": STACK_NAME, "TemplateBody": template.text(turn.world, fails), "Parameters": password(turn, supplies)}
+    request = {"StackName": STACK_NAME, "TemplateBody": template.text(turn.world, fails), "Parameters": password(turn, supplies)}
+    if (template.key, template.plain) != (previous.key, previous.plain):
+        turn.chooses_key(template.place)
+    return template, request
 
 
 def finish_update(turn, template):
@@ -234,6 +238,8 @@ def apply(turn, place, checks, **properties):
         Guard.POLICY: template.denied not in (None, EVE),
     }
     turn.lifts(place, *(guard for guard in is_lifted if is_lifted[guard]))
+    if is_lifted[Guard.KEY]:
+        turn.chooses_key(place)
 
     # The value of a template is only the first one of a secret that rotates.
     turn.intent.stores_all = not (place in turn.before.values and turn.value(place).rotates)
