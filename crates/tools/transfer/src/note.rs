@@ -101,6 +101,8 @@ pub enum Fate {
     Aliased,
     /// The copy gets it, but it names the account or the Region of the source.
     NamesSource,
+    /// The copy has versions, and gets it.
+    Added,
     /// The copy has it, and loses it.
     Removed,
     /// The copy has it, and gets another one.
@@ -120,8 +122,8 @@ pub enum Fate {
 impl Note {
     /// True if it says what a write does to a guard. Any other note stays true from one run to the next.
     pub fn is_about_a_write(&self) -> bool {
-        use Fate::{KeptUnseen, OnlyHere, Removed, Replaced, ReplacedUnseen};
-        matches!(self, Self::Guard { fate: Removed | Replaced | ReplacedUnseen | OnlyHere | KeptUnseen, .. })
+        use Fate::{Added, KeptUnseen, OnlyHere, Removed, Replaced, ReplacedUnseen};
+        matches!(self, Self::Guard { fate: Added | Removed | Replaced | ReplacedUnseen | OnlyHere | KeptUnseen, .. })
     }
 
     /// Takes the names of a note that says the same about other values. Returns false for any other note.
@@ -237,6 +239,7 @@ fn describe(guard: &GuardName, fate: Fate) -> String {
         Fate::NamesSource => format!(
             "a Deny in its {guard} names the source's account or Region, so its effect is not carried. Check whom it denies here"
         ),
+        Fate::Added => format!("the copy gets the {guard}. Whoever that admits can also read its earlier versions"),
         Fate::Removed => format!("the copy's {guard} is not carried over: it is removed"),
         Fate::Replaced => format!("the copy's {guard} is not carried over: it is replaced"),
         Fate::ReplacedUnseen => format!("cannot see the copy's {guard}, over which the source's is written"),

@@ -173,6 +173,15 @@ impl<'a> Planner<'a> {
         self.plan.note(guard, fate);
     }
 
+    /// Names a tag or policy that a write sets, unless the copy is new. It can admit a reader to the versions that the copy has.
+    pub fn note_new_guard(&mut self, guard: GuardName, replaces: bool) {
+        if replaces {
+            self.note(guard, Fate::Replaced);
+        } else if !self.versions().is_empty() {
+            self.note(guard, Fate::Added);
+        }
+    }
+
     /// Returns a guard of the copy. `None` if it was not read. A copy that does not exist has `absent`.
     pub fn guard<T>(&self, of: fn(&Resource) -> &Guard<T>, absent: &'a T) -> Option<&'a T> {
         self.present.map_or(Some(absent), |present| of(present).seen())

@@ -136,9 +136,7 @@ fn check_replacement(planner: &mut Planner<'_>, original: &str, target: &Target<
     let own = present.map(|present| target.digest(present));
     let recorded = planner.record.and_then(|record| record.policy.as_deref());
     planner.check_guard(own.as_deref(), recorded, Difference::Policy)?;
-    if own.is_some() {
-        planner.note(GuardName::Policy, Fate::Replaced);
-    }
+    planner.note_new_guard(GuardName::Policy, own.is_some());
     Ok(())
 }
 

@@ -67,8 +67,8 @@ fn carry(planner: &mut Planner<'_>, wanted: &Tags, present: &Tags) -> Result<Cha
         let own = present.get(key).map(|value| digest(value));
         let difference = if own.is_some() { Difference::Tag(key.clone()) } else { Difference::MissingTag(key.clone()) };
         planner.check_guard(own.as_deref(), recorded.get(key).map(String::as_str), difference)?;
-        if own.is_some() {
-            planner.note(GuardName::Tag(Some(key.clone())), Fate::Replaced);
+        if key != MIRROR_TAG_KEY || own.is_some() {
+            planner.note_new_guard(GuardName::Tag(Some(key.clone())), own.is_some());
         }
         changes.set.insert(key.clone(), value.clone());
     }

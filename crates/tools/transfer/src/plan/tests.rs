@@ -138,6 +138,17 @@ fn a_new_value_conflicts_with_a_guard_that_may_be_a_leftover() {
 }
 
 #[test]
+fn a_guard_that_an_existing_copy_gets_is_named() {
+    let copy = secret(COPY_ARN, "1:AWSCURRENT", "", "");
+    for (tag, policy, guard) in [("x", "", "tag \"team\""), ("", "x", "resource policy")] {
+        let source = secret(SOURCE_ARN, "1:AWSCURRENT", tag, policy);
+        let notes = |copy| plan(&source, copy, &Records::new(), &mode(Differences::Overwrite)).unwrap().notes;
+        assert!(matches!(&notes(Some(&copy))[..], [note] if note.to_string().contains(&format!("gets the {guard}"))));
+        assert_eq!(notes(None), []);
+    }
+}
+
+#[test]
 fn only_a_mirror_writes_its_tag() {
     let tags = Guard::Known([("lockstep:mirror".to_owned(), "true".to_owned())].into());
     let source = Resource { tags, ..parameter("a", "") };
