@@ -51,6 +51,8 @@ pub struct Resource {
     pub parameter_policies: Option<String>,
     /// The customer managed KMS key. `None` for the service's default key, and for a value that is not encrypted.
     pub key: Guard<Option<String>>,
+    /// The other customer managed keys of a secret's versions. A version keeps its key if whoever changes that cannot decrypt it.
+    pub earlier_keys: Vec<String>,
     /// Without those that begin with `aws:`, which no caller can set.
     pub tags: Guard<Tags>,
     /// The keys of those other tags, such as a stack's. A Deny can depend on them too.
@@ -214,6 +216,7 @@ impl Resource {
             parameter_policies: None,
             key: Guard::NotApplicable,
             tags: Guard::NotApplicable,
+            earlier_keys: Vec::new(),
             reserved_tags: Vec::new(),
             policies: Guard::NotApplicable,
             is_deleted: false,
@@ -231,6 +234,7 @@ impl Resource {
         let Self {
             arn,
             key,
+            earlier_keys,
             tags,
             reserved_tags,
             policies,
@@ -246,6 +250,7 @@ impl Resource {
         Self {
             arn: arn.clone(),
             key: key.clone(),
+            earlier_keys: earlier_keys.clone(),
             tags: tags.clone(),
             reserved_tags: reserved_tags.clone(),
             policies: policies.clone(),
@@ -257,6 +262,7 @@ impl Resource {
     pub(crate) fn has_guards(&self) -> bool {
         self.key.seen().is_some_and(Option::is_some)
             || self.tags.seen().is_some_and(|tags| !tags.is_empty())
+            || !self.earlier_keys.is_empty()
             || !self.reserved_tags.is_empty()
             || self.policies.seen().is_some_and(|policies| !policies.is_empty())
     }

@@ -10,6 +10,10 @@ use proto::secretsmanager::v1::{
     DescribeSecretRequest, GetResourcePolicyRequest, GetSecretValueRequest, GetSecretValueResponse,
     ListSecretVersionIdsRequest,
 };
+use std::collections::BTreeSet;
+
+/// What ListSecretVersionIds calls the service's default key.
+const DEFAULT_KEY: &str = "DefaultEncryptionKey";
 
 pub fn read_description(name: &str) -> DescribeSecretRequest {
     DescribeSecretRequest { secret_id: Some(name.to_owned()) }
@@ -33,6 +37,7 @@ pub fn from_description(name: &str, response: Response<DescribeSecretRequest>) -
         description: non_empty(described.description),
         parameter_policies: None,
         key: Guard::Known(customer_key(described.kms_key_id)),
+        earlier_keys: Vec::new(),
         tags: Guard::Known(tags),
         reserved_tags,
         policies: Guard::NotApplicable,
@@ -67,6 +72,27 @@ pub fn add_versions(secret: &mut Resource, response: Response<ListSecretVersionI
             None => secret.versions.push(Version { id, created, ..Version::default() }),
         }
     }
+    Ok(())
+}
+
+pub fn read_keys(secret: &Resource) -> ListSecretVersionIdsRequest {
+    ListSecretVersionIdsRequest { secret_id: Some(secret.name.clone()), ..Default::default() }
+}
+
+/// Adds the keys of the versions that the secret has been read with. A caller who may not list them sees only the secret's own key.
+pub fn add_keys(secret: &mut Resource, response: Response<ListSecretVersionIdsRequest>) -> Result<(), CallError> {
+    let listed = match response {
+        Err(CallError::Refused { .. }) => return Ok(()),
+        response => response?.versions,
+    };
+
+    let own_key = secret.key.seen().cloned().flatten().unwrap_or_default();
+    let is_read = |id: &str| secret.versions.iter().any(|version| version.id == id);
+    let keys =
+        listed.into_iter().filter(|version| is_read(version.version_id())).flat_map(|version| version.kms_key_ids);
+    let is_other = |key: &String| key != DEFAULT_KEY && *key != own_key && !crate::plan::is_same_key(key, &own_key);
+    let keys: BTreeSet<String> = keys.filter(is_other).filter_map(|key| customer_key(Some(key))).collect();
+    secret.earlier_keys = keys.into_iter().collect();
     Ok(())
 }
 

@@ -58,6 +58,7 @@ pub fn plan(wanted: &Resource, present: Option<&Resource>, records: &Records, mo
         description,
         parameter_policies,
         key,
+        earlier_keys,
         tags,
         reserved_tags,
         policies,
@@ -105,6 +106,9 @@ pub fn plan(wanted: &Resource, present: Option<&Resource>, records: &Records, mo
     let Planner { next, mut plan, .. } = planner;
     if let Some(key) = shared_key.filter(|_| plan.versions() > 0) {
         plan.notes.push(Note::KeyPolicy { key, names: vec![name.clone()] });
+    }
+    if plan.versions() > 0 {
+        earlier_keys.iter().for_each(|key| plan.note(GuardName::Key(Some(key.clone())), Fate::NotCarried));
     }
     if present.is_some_and(|present| present.is_replicated) {
         plan.delivery = Delivery::SingleCalls;

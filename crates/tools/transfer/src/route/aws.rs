@@ -115,6 +115,10 @@ impl Route<'_> {
         from.extend(&mut sources, reads, secret::add_versions).await;
         add_values(from, &mut sources, &copies).await;
 
+        let has_value = |source: &Resource| source.versions.iter().any(|version| version.content.is_some());
+        let reads = Reader::select(&sources, |_, source| has_value(source).then(|| secret::read_keys(source)));
+        from.extend(&mut sources, reads, secret::add_keys).await;
+
         let reads = Reader::select(&sources, |_, source| secret::read_policy(source));
         from.extend(&mut sources, reads, secret::add_policy).await;
         let reads = Reader::select(&copies, |_, copy| secret::read_policy(copy));

@@ -95,6 +95,8 @@ pub(super) async fn read(place: &Place<'_>, resources: Resources) -> Result<Reso
     } else {
         let reads = Reader::select(&values, |_, value| Some(secret::read_description(&value.name)));
         reader.extend(&mut values, reads, |value, response| unless_rejected(add_description(value, response))).await;
+        let reads = Reader::select(&values, |_, value| (!value.versions.is_empty()).then(|| secret::read_keys(value)));
+        reader.extend(&mut values, reads, secret::add_keys).await;
         let reads = Reader::select(&values, |_, value| secret::read_policy(value));
         reader.extend(&mut values, reads, |value, response| unless_rejected(secret::add_policy(value, response))).await;
     }

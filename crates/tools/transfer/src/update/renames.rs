@@ -106,6 +106,7 @@ fn left_behind(entry: &Entry, source: &Resource, targets: &Targets) -> Vec<Note>
         Guard::CannotSee => notes.push(note(GuardName::Key(None), Fate::Unseen)),
         _ => {}
     }
+    notes.extend(source.earlier_keys.iter().map(|key| note(GuardName::Key(Some(key.clone())), Fate::NotCarried)));
     match source.tags.seen() {
         Some(tags) => {
             let keys = tags.keys().chain(&source.reserved_tags);
