@@ -220,6 +220,21 @@ def test_a_retry_at_another_node_gets_the_first_response(path):
     assert make_client("ssm").get_parameter(Name=f"{path}/a")["Parameter"]["Version"] == 1
 
 
+def test_the_records_of_a_retry_have_the_versions_of_its_response(path):
+    _, credentials = user(identities.policy(["ssm:*", "secretsmanager:*"]))
+    overwrite = {"PutParameter": {"Name": f"{path}/b", "Value": "v", "Type": "String", "Overwrite": True}}
+    writes, invocation = [put(f"{path}/a", if_match="none"), overwrite, create(path)], str(uuid.uuid4())
+    for _ in range(2):
+        results = write(*writes, credentials=credentials, invocation=invocation)
+
+    def steps():
+        return [record for record in records_of(credentials) if record["eventName"] != "WriteValues"]
+
+    records = wait_for(steps, lambda found: len(found) == 2 * len(writes))
+    versions = [version["version"] for record in records for version in record["additionalEventData"]["valueVersions"]]
+    assert sorted(versions) == sorted(2 * ["1", "1", results[2]["VersionId"]])
+
+
 def test_a_policy_binds_the_later_writes_and_is_gone_if_they_fail(path):
     arn, credentials = user(identities.policy("secretsmanager:*"))
     write(create(path, "old"))

@@ -208,6 +208,22 @@ def test_a_secondary_password_of_mysql_is_reported(mysql):
     mysql.ask(login(mysql, "twice"), "SELECT 1")
 
 
+def test_a_generated_password_that_mysql_retains_is_not_reported_as_ended(mysql):
+    mysql.execute(f"CREATE USER retains IDENTIFIED BY '{FIRST}'")
+    secret = Secret(login(mysql, "retains"))
+    generated = secret.rotate()
+    mysql.execute("ALTER USER retains IDENTIFIED BY 'The-second-password-2' RETAIN CURRENT PASSWORD")
+    secret.rotate()
+    mysql.ask(generated, "SELECT 1")
+    assert validities(secret) == ["UNKNOWN", "UNKNOWN", "WORKS"]
+
+
+@pytest.mark.parametrize("method", ["scram-sha-256", "plain"])
+def test_pgbouncer_rejects_an_ended_password(postgres, user, method):
+    with rotation.pgbouncer(postgres, method):
+        assert invalidate(two_users(postgres, user, port=rotation.POOLER_PORT)) == ["rejected"]
+
+
 def test_a_probe_locks_no_account(mysql, mariadb):
     not_tried = ["unknown: it was not tried, because a failed login may lock the account"]
     mysql.execute(f"CREATE USER lockable IDENTIFIED BY '{FIRST}' {rotation.POLICIES}")
@@ -348,6 +364,51 @@ def test_history_says_new_version_only_after_the_password_has_ended(postgres, us
     wait_for(lambda: '"current"' in history())
     invalidate(secret)
     assert '"new-version"' in history()
+
+
+def test_history_is_unknown_while_a_rotation_may_have_copied_another_member(postgres, user):
+    secret = Secret(login(postgres, user, api_key="known"))
+    reader = caller_with(user, policy("secretsmanager:GetSecretValue"))
+    make_client("secretsmanager", *reader).get_secret_value(SecretId=secret.arn)
+
+    def states():
+        return [value["state"] for value in json.loads(lockstep("access", "history", "--person", user, "-o", "json").stdout)["values"]]
+
+    invalidate(secret)
+    assert wait_for(states) == ["unknown"]
+    assert "any member that a rotation copies" in lockstep("access", "offboard", "--person", user, code=NOT_ENDED).stdout
+
+    store(secret, api_key="new")
+    invalidate(secret)
+    assert states() == ["new-version"]
+
+
+def test_a_user_that_a_replica_logs_in_as_is_not_rotated():
+    def is_linked():
+        return "master_link_status:up" in real.run("valkey-cli", "-p", 7031, "INFO")
+
+    with rotation.valkey(7030), rotation.valkey(7031, "--replicaof", HOST, 7030, "--masteruser", "app", "--masterauth", FIRST):
+        wait_for(is_linked)
+        rotation.valkey_secret(7030, 7031).fails("7031: it logs in at its primary as app")
+
+        real.run("valkey-cli", "-p", 7031, "CONFIG", "SET", "masteruser", "")
+        default = Secret({"engine": "valkey", "port": 7030, "username": "default", "password": FIRST, "servers": [f"{HOST}:7031"]})
+        default.fails("7031: it logs in at its primary as default")
+
+        real.run("valkey-cli", "-p", 7031, "ACL", "SETUSER", "app", "-config|get")
+        secret = rotation.valkey_secret(7030, 7031)
+        rotated = lockstep("secret", "rotate", secret.arn, "--function", secret.function)
+        assert "7031: cannot see whether this replica logs in as app" in rotated.stderr
+
+
+def test_a_rotation_without_an_acl_file_warns_of_included_files():
+    config = real.write("7032.conf", f'port 7032\nsave ""\nrequirepass {FIRST}\nuser app on >{FIRST} +@all\n')
+    with real.serve(7032, "valkey-server", config):
+        for username, warns in [("app", True), ("default", False)]:
+            secret = Secret({"engine": "valkey", "port": 7032, "username": username, "password": FIRST})
+            rotated = lockstep("secret", "rotate", secret.arn, "--function", secret.function)
+            assert ("the server will not start again" in rotated.stderr) == warns
+            assert ("rotationWarning" in str(SECRETS.describe_secret(SecretId=secret.arn))) == warns
 
 
 class Webhook(web_servers.Handler):

@@ -275,15 +275,22 @@ def test_a_user_of_postgresql_is_no_clone_of_a_role_that_it_has_created(postgres
     assert (answer.returncode, answer.stderr) == (0, "")
 
 
-def test_nothing_stays_in_the_sessions_of_pgbouncer(postgres):
-    postgres.create_user("pooled", FIRST)
+POOLER_PORT = 6432
+
+
+def pgbouncer(postgres, method="scram-sha-256"):
     users = real.write("users", f'"{ADMINISTRATOR}" "{ADMINISTRATOR_PASSWORD}"\n')
     config = real.write("pgbouncer.ini", f"""[databases]\npostgres = host={HOST} port={postgres.port}\n[pgbouncer]\nlisten_addr = {HOST}
-unix_socket_dir =\nauth_type = scram-sha-256\nauth_file = {users}\nauth_user = {ADMINISTRATOR}\npool_mode = transaction
+unix_socket_dir =\nauth_type = {method}\nauth_file = {users}\nauth_user = {ADMINISTRATOR}\npool_mode = transaction
 default_pool_size = 1
 """)
-    with real.serve(6432, "pgbouncer", config, as_user=True):
-        secret = two_users(postgres, "pooled", port=6432)
+    return real.serve(POOLER_PORT, "pgbouncer", config, as_user=True)
+
+
+def test_nothing_stays_in_the_sessions_of_pgbouncer(postgres):
+    postgres.create_user("pooled", FIRST)
+    with pgbouncer(postgres):
+        secret = two_users(postgres, "pooled", port=POOLER_PORT)
         assert all(postgres.works(secret.rotate()) for _ in range(2))
         shown = real.run("psql", "-XtA", "-h", HOST, "-p", 6432, "-U", ADMINISTRATOR, "-c", "SHOW statement_timeout", "postgres",
                          PGPASSWORD=ADMINISTRATOR_PASSWORD)

@@ -106,8 +106,18 @@ pub const LONG_MAC_KEYS: u32 = 4;
 pub const LABEL_EVENTS: u32 = 4;
 /// From this level on, DeleteSecret accepts a secret that is already scheduled for deletion.
 pub const REPEATED_DELETIONS: u32 = 4;
+/// From this level on, every node supplies the condition key `lockstep:BypassesDeny`, which new access grants need.
+pub const BINDING_GRANTS: u32 = 5;
+/// From this level on, a replica secret in another account can be limited to an organization.
+pub const ORGANIZATION_REPLICAS: u32 = 5;
+/// From this level on, a secret has the warning of its last rotation, and knows whether that has replaced all of its value.
+pub const ROTATION_DETAILS: u32 = 5;
+/// From this level on, all sessions of an account can be revoked at once.
+pub const ACCOUNT_REVOCATIONS: u32 = 5;
+/// From this level on, the names of somebody who has signed in are kept as long as a history goes back.
+pub const REMEMBERED_PEOPLE: u32 = 5;
 /// The highest level that this version knows.
-const NEWEST: u32 = 4;
+const NEWEST: u32 = 5;
 
 /// The highest level that this node knows.
 pub fn newest() -> u32 {

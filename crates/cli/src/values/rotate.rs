@@ -105,6 +105,7 @@ impl Rotator<'_> {
             };
             // AWSCURRENT moves during the last step, and the date after it.
             if holder(&secret, "AWSCURRENT") == Some(version) && secret.last_rotated_date != before.last_rotated_date {
+                warn(&secret);
                 return Ok(());
             }
 
@@ -115,7 +116,10 @@ impl Rotator<'_> {
             ensure!(is_running || !had_label, "the rotation was cancelled, or somebody has changed the secret");
 
             match failure(&secret) {
-                Some(cause) if patience == 0 => bail!("the rotation failed, and will be retried: {cause}"),
+                Some(cause) if patience == 0 => {
+                    warn(&secret);
+                    bail!("the rotation failed, and will be retried: {cause}");
+                }
                 Some(_) => patience -= 1,
                 None => patience = 0,
             }
@@ -131,5 +135,15 @@ pub(super) fn holder<'a>(secret: &'a DescribeSecretResponse, stage: &str) -> Opt
 }
 
 fn failure(secret: &DescribeSecretResponse) -> Option<&str> {
-    secret.tags.iter().find(|tag| tag.key() == "aws:secretsmanager:rotationError")?.value.as_deref()
+    tag(secret, "aws:secretsmanager:rotationError")
+}
+
+fn warn(secret: &DescribeSecretResponse) {
+    if let Some(warning) = tag(secret, "aws:secretsmanager:rotationWarning") {
+        output::complain(&format!("warning: {warning}"));
+    }
+}
+
+fn tag<'a>(secret: &'a DescribeSecretResponse, key: &str) -> Option<&'a str> {
+    secret.tags.iter().find(|tag| tag.key() == key)?.value.as_deref()
 }

@@ -52,6 +52,17 @@ pub(crate) trait Database: Send + Sync {
     /// States which passwords survive [`Self::set_password`].
     fn passwords(&self) -> Passwords;
 
+    /// Runs before [`Self::set_password`], and changes no password. Fails if a new password would break the servers themselves. Returns a
+    /// warning if it may.
+    async fn check_servers(
+        &self,
+        _network: &DatabaseRotator,
+        _administrator: &Login,
+        _user: &str,
+    ) -> Result<Option<String>, String> {
+        Ok(None)
+    }
+
     /// Sets the password of the user of `next`, as `administrator`. If that user is the clone of the user of `current`, it is
     /// created, or updated to match that user again. A second call with the same values changes nothing.
     async fn set_password(

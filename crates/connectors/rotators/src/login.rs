@@ -11,6 +11,23 @@ use std::collections::BTreeMap;
 /// Suffix of the name of the second user.
 const CLONE: &str = "_clone";
 
+/// The members that this crate reads, and those that AWS adds to the secrets of its databases. None but the password is secret.
+const LOGIN_MEMBERS: [&str; 13] = [
+    "engine",
+    "host",
+    "port",
+    "servers",
+    "username",
+    "password",
+    "dbname",
+    "masterarn",
+    "ssl",
+    "dbClusterIdentifier",
+    "dbInstanceIdentifier",
+    "namespaceName",
+    "database",
+];
+
 /// A database user with its password. It has no Debug.
 #[derive(Clone)]
 pub(crate) struct Login {
@@ -80,6 +97,11 @@ impl Login {
         }
         replace(&mut document, "password", password);
         Secret::new(document.into_bytes())
+    }
+
+    /// True if the secret has no member but [`LOGIN_MEMBERS`].
+    pub(crate) fn has_only_login(&self) -> bool {
+        members(&self.document).is_some_and(|members| members.keys().all(|name| LOGIN_MEMBERS.contains(&name.as_str())))
     }
 
     /// Returns the other one of two alternating users: `app_clone` after `app`, and `app` after `app_clone`.

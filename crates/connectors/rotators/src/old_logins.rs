@@ -17,6 +17,10 @@ impl Logins for DatabaseRotator {
         fate(old, replaced, new).unwrap_or(LoginFate::Unknown)
     }
 
+    fn has_only_login(&self, value: &Secret) -> bool {
+        Login::parse(value).is_ok_and(|login| login.has_only_login())
+    }
+
     async fn probe(&self, old: &Secret, current: &Secret, previous: Option<&Secret>) -> Result<Probed, String> {
         let old = Login::parse(old)?;
         let previous = previous.and_then(|previous| Login::parse(previous).ok());
@@ -46,7 +50,8 @@ fn fate(old: &StoredLogin, replaced: &StoredLogin, new: &StoredLogin) -> Result<
 
     Ok(match database::of(&new_login)?.passwords() {
         Passwords::New => LoginFate::Ended,
-        Passwords::NewAndManual if old.is_generated => LoginFate::Ended,
+        // MySQL can retain any password as a secondary one. MariaDB has only those that somebody has added.
+        Passwords::NewAndManual if old.is_generated && new_login.engine == "mariadb" => LoginFate::Ended,
         Passwords::NewAndReplaced if is_replaced => LoginFate::Kept,
         Passwords::NewAndReplaced if replaced.is_generated => {
             let is_copy = old_login.password == Login::parse(&replaced.value)?.password;

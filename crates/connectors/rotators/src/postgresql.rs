@@ -19,7 +19,7 @@ use std::task::{Context, Poll};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::TcpStream;
 use tokio_postgres::config::SslMode;
-use tokio_postgres::error::SqlState;
+use tokio_postgres::error::{DbError, SqlState};
 use tokio_postgres::tls::{ChannelBinding, TlsConnect, TlsStream};
 use tokio_postgres::{Client, Config, NoTls, SimpleQueryMessage};
 use tokio_rustls::TlsConnector;
@@ -116,9 +116,16 @@ pub(crate) async fn try_password(
 ) -> Result<Probed, String> {
     match handshake(network, login, defaults).await? {
         Ok(_) => Ok(Probed::Accepted),
-        Err(error) if error.code() == Some(&SqlState::INVALID_PASSWORD) => Ok(Probed::Rejected),
+        Err(error) if error.as_db_error().is_some_and(is_wrong_password) => Ok(Probed::Rejected),
         Err(error) => Err(cause(error)),
     }
+}
+
+/// PgBouncer has one code for all its errors, also for a full pool, which can end between the two control logins. So its message decides.
+fn is_wrong_password(error: &DbError) -> bool {
+    let is_of_pooler =
+        *error.code() == SqlState::PROTOCOL_VIOLATION && error.message().contains("authentication failed");
+    is_of_pooler || *error.code() == SqlState::INVALID_PASSWORD
 }
 
 /// The outer error is a failure to connect, and the inner one a failure of the login.

@@ -24,6 +24,11 @@ const DENIED: &str = "NOPERM";
 /// The start of the error for a wrong password or a disabled user.
 const WRONG_PASSWORD: &str = "WRONGPASS ";
 
+/// The user of a client that names none.
+const DEFAULT_USER: &str = "default";
+/// A part of the error of ACL SAVE.
+const NO_ACL_FILE: &str = "not configured to use an ACL file";
+
 /// Rotates the passwords of Redis and Valkey users.
 pub(crate) struct Redis;
 
@@ -57,6 +62,30 @@ impl Database for Redis {
         Passwords::NewAndReplaced
     }
 
+    async fn check_servers(
+        &self,
+        network: &DatabaseRotator,
+        administrator: &Login,
+        user: &str,
+    ) -> Result<Option<String>, String> {
+        let logins = administrator.at_each_server();
+        let is_only_server = logins.len() == 1;
+
+        let mut warning = None;
+        for login in logins {
+            let address = address_of(&login);
+            let checked = async {
+                let mut session = Session::open(network, &login).await?;
+                let doubt =
+                    if is_only_server { None } else { session.check_replication(&login.username, user).await? };
+                Ok::<_, String>(session.check_saving(user).await.or(doubt))
+            };
+            let doubt = checked.await.map_err(|cause| format!("{address}: {cause}"))?;
+            warning = warning.or(doubt.map(|doubt| format!("{address}: {doubt}")));
+        }
+        Ok(warning)
+    }
+
     async fn set_password(
         &self,
         network: &DatabaseRotator,
@@ -70,7 +99,7 @@ impl Database for Redis {
         let is_only_server = logins.len() == 1;
 
         for login in logins {
-            let address = format!("{}:{}", login.host, login.port.unwrap_or(PORT));
+            let address = address_of(&login);
             let prepared = async {
                 let mut session = Session::open(network, &login).await?;
                 let info = session.info(&login.username, is_only_server).await?;
@@ -96,6 +125,10 @@ impl Database for Redis {
         }
         Ok(())
     }
+}
+
+fn address_of(login: &Login) -> String {
+    format!("{}:{}", login.host, login.port.unwrap_or(PORT))
 }
 
 /// What a server says about itself: lines of `name:value`.
@@ -177,12 +210,48 @@ impl Session {
         hello.contains("\nmode\nstandalone\n") && matches!(role.lines().collect::<Vec<_>>()[..], ["master", _offset])
     }
 
+    /// Fails if the server logs in at its primary as `user`, now or after a failover: the second rotation would end its `masterauth`.
+    /// Returns a warning if `administrator` cannot find that out.
+    async fn check_replication(&mut self, administrator: &str, user: &str) -> Result<Option<String>, String> {
+        let is_replica = self.info(administrator, false).await?.text("role") != "master";
+        let advice = format!("ACL SETUSER {administrator} +config|get");
+        let is_its_user = match self.run_command(&["CONFIG", "GET", "masteruser"]).await {
+            Ok(setting) => match setting.lines().nth(1) {
+                Some(name) => name == user,
+                None => is_replica && user == DEFAULT_USER,
+            },
+            Err(_) if !is_replica => false,
+            Err(_) if user == DEFAULT_USER => {
+                return Err(format!(
+                    "a replica logs in as {user} unless it has a masteruser. To show that, run: {advice}"
+                ));
+            }
+            Err(_) => return Ok(Some(format!("cannot see whether this replica logs in as {user}. Run: {advice}"))),
+        };
+
+        if is_its_user {
+            return Err(format!(
+                "it logs in at its primary as {user}, and would lose that password. Give replication a masteruser of its own"
+            ));
+        }
+        Ok(None)
+    }
+
+    /// Returns a warning if CONFIG REWRITE has to save `user`. That declares the user a second time if an included file has it.
+    async fn check_saving(&mut self, user: &str) -> Option<String> {
+        let lacks_file = self.run_command(&["ACL", "SAVE"]).await.is_err_and(|cause| cause.contains(NO_ACL_FILE));
+        (lacks_file && user != DEFAULT_USER).then(|| {
+            format!(
+                "it has no ACL file, so CONFIG REWRITE saves the user {user}. If an included file also defines that user, \
+                 the server will not start again: remove it there"
+            )
+        })
+    }
+
     /// Saves the users in the file from which the server reads them at its next start.
     async fn save(&mut self) -> Result<(), String> {
         let saved = match self.run_command(&["ACL", "SAVE"]).await {
-            Err(cause) if cause.contains("not configured to use an ACL file") => {
-                self.run_command(&["CONFIG", "REWRITE"]).await
-            }
+            Err(cause) if cause.contains(NO_ACL_FILE) => self.run_command(&["CONFIG", "REWRITE"]).await,
             saved => saved,
         };
         saved

@@ -49,6 +49,10 @@ impl DatabaseRotator {
             },
         };
 
+        if let Some(warning) = database.check_servers(self, &administrator, &next.username).await? {
+            secret.warn(&warning);
+        }
+
         // Another node may have done this step during the logins. A late write could then undo a newer password.
         secret.check_step().await?;
         database.set_password(self, &administrator, &current, &next).await

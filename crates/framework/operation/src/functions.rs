@@ -33,6 +33,9 @@ pub trait Logins: Send + Sync {
     /// States what a rotation from `replaced` to `new` does to `old`, which can be `replaced` itself. Calls no server.
     fn fate(&self, old: &StoredLogin, replaced: &StoredLogin, new: &StoredLogin) -> LoginFate;
 
+    /// True if the value has nothing that may be secret besides its password. A rotation copies all other members.
+    fn has_only_login(&self, value: &Secret) -> bool;
+
     /// Tries `old` at its servers. The login of the same user in `current` or `previous` is the control.
     ///
     /// # Errors
@@ -94,6 +97,9 @@ pub trait RotatedSecret: Send + Sync {
 
     /// Makes the pending value current, unless it already is.
     async fn make_current(&self) -> Result<(), String>;
+
+    /// Tells the secret's owner that a step may have harmed a server. Only the first warning of a step is kept.
+    fn warn(&self, warning: &str);
 
     /// The current value of another secret of the same account, such as that of a database's administrator.
     async fn other(&self, id: &str) -> Result<Secret, String>;

@@ -266,6 +266,7 @@ const SECRET: Tracked = record("secret", "secretsmanager.SecretRecord")
         "rotation.run.token",
         "rotation.run.statement",
         "rotation.failure",
+        "rotation.warning",
         "rotation.logins",
         // The progress of replication.
         "replication.region",

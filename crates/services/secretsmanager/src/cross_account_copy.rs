@@ -4,7 +4,7 @@
 //! encrypts the missing values under the replica's key, and its apply writes both secrets. The call that made the change takes the same
 //! steps, so that the replica has the change before the response.
 
-use crate::cross_account_replica::{self, ACCEPT};
+use crate::cross_account_replica::{self, ACCEPT, shares_organization};
 use crate::decrypt_permit::{ANY_VERSION, DecryptPermit, READ};
 use crate::limits::{COPIES_PER_CALL, REPLICA_VALUES_BYTES_MAX};
 use crate::secret_id::arn_of_record;
@@ -114,8 +114,13 @@ impl SecretsManager {
 
         let region = cluster::region(&*view);
         let kms_key_id = replica.kms_key_id.clone();
-        let sealed =
-            self.missing_values(&*view, (&account, &primary), &link.role_arn, (&replica_account, &replica)).await;
+        let primary_arn = arn_of_record(&region, &account, &primary);
+        let sealed = if link.is_within_organization && !shares_organization(&*view, primary_arn.as_str(), &link.arn) {
+            let text = "The replica's account is no longer in your organization.".to_owned();
+            Err(Denied::Reworded { text, message: None }.into())
+        } else {
+            self.missing_values(&*view, (&account, &primary), &link.role_arn, (&replica_account, &replica)).await
+        };
         // A lasting failure becomes the replica's status. A transient one is returned, and the copy is retried.
         let values = match sealed.clone() {
             Ok(versions) => CopiedValues { versions, kms_key_id, failure: String::new() },

@@ -137,6 +137,12 @@ pub(crate) fn replica_of(
     replica.ok_or_else(|| SecretsError::NotReplica { arn: arn.to_owned() })
 }
 
+/// True if the accounts of two ARNs are in one organization.
+pub(crate) fn shares_organization(view: &dyn View, primary_arn: &str, replica_arn: &str) -> bool {
+    let organization = |arn: &str| access::organization::of(view, arn.split(':').nth(4)?);
+    organization(primary_arn).is_some_and(|own| Some(own) == organization(replica_arn))
+}
+
 /// Makes a replica an independent secret, as apply. Its primary secret shows it as detached.
 pub(crate) fn promote(at: Timestamp, view: &dyn View, account: &AccountId, record: &SecretRecord) -> Writes {
     let mut writes = Writes::new();

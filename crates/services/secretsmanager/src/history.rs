@@ -3,7 +3,7 @@
 use crate::secret_id::SecretId;
 use crate::stages::{self, CURRENT, PREVIOUS};
 use crate::tables::SecretRecord;
-use crate::version_validity::{Validity, validity};
+use crate::version_validity::{Validity, may_share_members, validity};
 use crate::{SecretsError, SecretsManager};
 use access_history::{Stored, Versions};
 use operation::{Call, Conditions, Fault};
@@ -28,6 +28,7 @@ impl SecretsManager {
             let list = match validity(&record, version_id) {
                 Validity::Works => &mut versions.in_use,
                 Validity::NoRotator if has_stage_in_use(&record, version_id) => &mut versions.in_use,
+                Validity::Ended if may_share_members(&record, version_id) => continue,
                 Validity::Ended | Validity::NoRotator => &mut versions.ended,
                 Validity::Unknown => continue,
             };

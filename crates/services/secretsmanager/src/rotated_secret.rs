@@ -2,6 +2,7 @@
 //!
 //! They use the same operations as AWS Lambda functions, with the permissions of a role. Each call is recorded.
 
+use crate::limits::ROTATION_FAILURE_CHARS_MAX;
 use crate::operations::{put_secret_value, update_secret_version_stage};
 use crate::secret_id::SecretId;
 use crate::stages::{self, CURRENT, PENDING, PREVIOUS};
@@ -13,7 +14,7 @@ use crypto::Secret;
 use operation::{Call, Details, Fault, random_uuid};
 use proto::secretsmanager::v1::{GetSecretValueRequest, PutSecretValueRequest, UpdateSecretVersionStageRequest};
 use state_machine::{Arn, Partition, RequestId, Timestamp, View, cluster};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 /// The session name of rotation functions.
 const SESSION: &str = "rotation";
@@ -26,6 +27,7 @@ pub(crate) struct RotatedSecret {
     arn: String,
     run: RotationRun,
     step: RunRotationStepCommand,
+    warning: OnceLock<String>,
 }
 
 impl RotatedSecret {
@@ -42,7 +44,12 @@ impl RotatedSecret {
         // `due_at` is in the cluster's time, which can be ahead. A call has the time of the node's clock.
         let at = Timestamp::from_millis(run.due_at.saturating_sub(cluster::ahead(view)));
         let call = role_call(&secrets, view, arn, role, at)?;
-        Ok(Self { secrets, call, arn: arn.to_string(), run, step })
+        Ok(Self { secrets, call, arn: arn.to_string(), run, step, warning: OnceLock::new() })
+    }
+
+    /// The function's first warning.
+    pub(crate) fn into_warning(self) -> Option<String> {
+        self.warning.into_inner()
     }
 
     async fn value(&self, request: GetSecretValueRequest) -> Result<Option<Secret>, String> {
@@ -128,6 +135,10 @@ impl operation::RotatedSecret for RotatedSecret {
             update_secret_version_stage::run_for_rotation(secrets, call.clone(), request.clone(), token).await;
         let response = self.secrets.recorded(&call, "UpdateSecretVersionStage", &request, response);
         response.map(drop).map_err(|fault| cause(&fault))
+    }
+
+    fn warn(&self, warning: &str) {
+        self.warning.get_or_init(|| warning.chars().take(ROTATION_FAILURE_CHARS_MAX).collect());
     }
 
     async fn other(&self, id: &str) -> Result<Secret, String> {

@@ -259,6 +259,10 @@ fn advance(at: Timestamp, record: &mut SecretRecord, outcome: &StepOutcome) -> O
     // The run ends here, unless it is put back below for a retry or for the next step.
     let mut run = rotation.run.take().expect("a rotation runs");
     rotation.failure.clone_from(&outcome.failure);
+    // A step that has failed may not have come as far as the cause of the last warning.
+    if run.step() == RotationStep::Set && (outcome.succeeded || !outcome.warning.is_empty()) {
+        rotation.warning.clone_from(&outcome.warning);
+    }
 
     let has_stage = |stage: &str| {
         stages::holder(&record.versions, stage).is_some_and(|version| version.version_id == run.version_id)

@@ -88,11 +88,14 @@ impl SecretsManager {
         // A development cluster accepts unknown functions in RotateSecret, but must not call them. Its
         // `--rotation-function` only serves the ARNs of the secret's own account.
         let is_known = self.functions.knows(&rotation.function, &account_of(&arn));
-        let response = match secret {
+        let response = match &secret {
             Ok(_) if !is_known => Err(UNKNOWN_FUNCTION.to_owned()),
-            Ok(secret) => self.functions.invoke(&rotation.function, event.to_string().into_bytes(), &secret).await,
-            Err(cause) => Err(cause),
+            Ok(secret) => self.functions.invoke(&rotation.function, event.to_string().into_bytes(), secret).await,
+            Err(cause) => Err(cause.clone()),
         };
+        let warning = secret.ok().and_then(RotatedSecret::into_warning);
+        let warning =
+            warning.inspect(|warning| tracing::warn!(%arn, step, warning, "a rotation may have harmed a server"));
         let response = response.inspect_err(|cause| tracing::warn!(%arn, step, cause, "a rotation function failed"));
 
         let view = self.host.read().await?;
@@ -110,8 +113,14 @@ impl SecretsManager {
 
         // After a change of the labels, the step may have read other values than the statement.
         let revision = tables::secret(&*view, &account_of(&arn), &command.name).map(|record| record.revision);
-        let statement = statement.filter(|_| revision == Some(record.revision));
-        let outcome = StepOutcome { succeeded: response.is_ok(), failure: stored, statement };
+        let mut statement = statement.filter(|_| revision == Some(record.revision));
+
+        let can_store_details = feature_level::of(&*view) >= feature_level::ROTATION_DETAILS;
+        if let Some(statement) = &mut statement {
+            statement.has_only_login &= can_store_details;
+        }
+        let warning = warning.filter(|_| can_store_details).unwrap_or_default();
+        let outcome = StepOutcome { succeeded: response.is_ok(), failure: stored, statement, warning };
         if let Some(event) = rotation::event_of(&*view, &command, &outcome) {
             self.record_rotation_event(&cluster::region(&*view), at, event, &failure, &arn)?;
         }

@@ -72,7 +72,8 @@ impl<'a> RotationLogins<'a> {
             }
         }
         entries.extend(state(current, &replaced));
-        Some(KnownLogins { current_version_id: current.version_id.clone(), entries })
+        let has_only_login = self.function.has_only_login(&new.value);
+        Some(KnownLogins { current_version_id: current.version_id.clone(), entries, has_only_login })
     }
 
     /// Tries the login of a version.

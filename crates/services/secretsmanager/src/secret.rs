@@ -50,11 +50,14 @@ fn metadata(items: Vec<Tag>) -> Vec<ExternalSecretRotationMetadataItem> {
     items.into_iter().map(item).collect()
 }
 
-/// The secret's tags, and one with the reason why its rotation fails. AWS's responses have no member for it, and SDKs drop unknown ones.
-/// Tools that manage tags ignore those that begin with `aws:`.
+/// The secret's tags, and those with the error and the warning of its rotation. AWS's responses have no member for them,
+/// and SDKs drop unknown ones. Tools that manage tags ignore those that begin with `aws:`.
 fn tags(mut tags: Vec<Tag>, rotation: &Rotation) -> Vec<Tag> {
     if rotation.enabled && !rotation.failure.is_empty() {
         tags.push(Tag { key: "aws:secretsmanager:rotationError".to_owned(), value: rotation.failure.clone() });
+    }
+    if rotation.enabled && !rotation.warning.is_empty() {
+        tags.push(Tag { key: "aws:secretsmanager:rotationWarning".to_owned(), value: rotation.warning.clone() });
     }
     tags
 }

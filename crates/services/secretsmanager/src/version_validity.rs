@@ -46,6 +46,21 @@ pub(crate) fn validity(record: &SecretRecord, version_id: &str) -> Validity {
     }
 }
 
+/// True if the current value may still have members of a version whose login has ended, such as an API key. Rotations copy those, so
+/// they change only when somebody stores a value.
+pub(crate) fn may_share_members(record: &SecretRecord, version_id: &str) -> bool {
+    let known = record.rotation.as_ref().and_then(|rotation| rotation.logins.as_ref());
+    if known.is_some_and(|known| known.has_only_login) {
+        return false;
+    }
+
+    let Some(ended) = entry(record, version_id) else { return true };
+    let is_stored_later = |version: &Version| !version.by_rotation && version.created_at > ended.created_at;
+    // A version with a label of its owner need not have been current.
+    let has_own_label = |version: &Version| version.stages.iter().any(|stage| stage != CURRENT && stage != PREVIOUS);
+    !record.versions.iter().any(|version| is_stored_later(version) && !has_own_label(version))
+}
+
 /// The last evidence about a version, even if it is outdated.
 pub(crate) fn last_evidence(record: &SecretRecord, version_id: &str) -> Option<LoginEvidence> {
     entry(record, version_id).map(KnownLogin::evidence)
@@ -53,7 +68,7 @@ pub(crate) fn last_evidence(record: &SecretRecord, version_id: &str) -> Option<L
 
 /// Records the statement of a rotation that has just succeeded.
 pub(crate) fn record_rotation(record: &mut SecretRecord, statement: KnownLogins) {
-    let KnownLogins { current_version_id: replaced, entries: mut stated } = statement;
+    let KnownLogins { current_version_id: replaced, entries: mut stated, has_only_login } = statement;
     let Some(new) = stages::holder(&record.versions, CURRENT).cloned() else { return };
     // Otherwise somebody has moved a label since the statement.
     if !has_stage(record, &replaced, PREVIOUS) {
@@ -75,6 +90,7 @@ pub(crate) fn record_rotation(record: &mut SecretRecord, statement: KnownLogins)
         login.is_outdated |= !stays_ended;
     }
     known.current_version_id = new.version_id;
+    known.has_only_login = has_only_login;
     for login in stated {
         known.insert(login);
     }
@@ -109,6 +125,7 @@ fn known_at<'a>(record: &'a mut SecretRecord, current: &str) -> &'a mut KnownLog
     let known = record.rotation.get_or_insert_default().logins.get_or_insert_default();
     if known.current_version_id != current {
         current.clone_into(&mut known.current_version_id);
+        known.has_only_login = false;
         for entry in &mut known.entries {
             entry.is_outdated = true;
         }

@@ -315,6 +315,7 @@ fn turned_off(saved: Rotation) -> Rotation {
         run: _,
         failure: _,
         logins: _,
+        warning: _,
     } = saved;
     Rotation { function, rules, rotated_at, partner_metadata, partner_role, ..Rotation::default() }
 }

@@ -4,14 +4,13 @@
 //! <https://docs.aws.amazon.com/secretsmanager/latest/apireference/API_AssociateCrossAccountReplica.html>
 
 use crate::cross_account_copy::SERVICE;
-use crate::cross_account_replica::{self, ACCEPT, replica_of};
+use crate::cross_account_replica::{self, ACCEPT, replica_of, shares_organization};
 use crate::decrypt_permit::READ;
 use crate::secret_id::{SecretId, arn_of_record};
 use crate::service::Permitted;
 use crate::tables::state::{AccountReplica, AssociateReplicaCommand, Association};
 use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager};
-use access::organization;
 use operation::{Call, Conditions, Permit, Resource, ResourceArn, ResourceType, one};
 use proto::secretsmanager::v1::{
     AssociateCrossAccountReplicaRequest, AssociateCrossAccountReplicaResponse, ReplicaRestrictionType,
@@ -30,6 +29,10 @@ pub(crate) async fn run(
     probe_keys(&secrets, &*view, &call, &record, &request).await?;
     // Authorizes and records the copy as a GetSecretValue by the caller. No value is read here.
     secrets.read_for_copy(&*view, &call, &arn, &record)?;
+    // A development cluster also accepts accounts that are in no organization.
+    let is_within_organization = request.replica_restriction() != ReplicaRestrictionType::NoRestriction
+        && shares_organization(&*view, arn.as_str(), request.cross_account_replica_arn())
+        && feature_level::of(&*view) >= feature_level::ORGANIZATION_REPLICAS;
     drop(view);
 
     let command = AssociateReplicaCommand {
@@ -38,6 +41,7 @@ pub(crate) async fn run(
         suffix: record.suffix,
         replica_arn: request.cross_account_replica_arn().to_owned(),
         role_arn: request.replication_role_arn().to_owned(),
+        is_within_organization,
     };
     secrets.host.propose::<_, SecretsError>(&call, permit, command).await?;
     secrets.copy_now(id.account(), &record.name).await;
@@ -76,9 +80,7 @@ fn find(
     let replica = SecretId::parse(replica_arn, call)?;
     permit = permit.and(secrets.permitted(view, call, ACCEPT, &replica, Conditions::NONE)?.permit);
 
-    let own_organization = organization::of(view, primary.arn.account());
-    let is_member =
-        own_organization.is_some() && own_organization == organization::of(view, replica.account().as_str());
+    let is_member = shares_organization(view, primary.arn.as_str(), replica_arn);
     let is_restricted = request.replica_restriction() != ReplicaRestrictionType::NoRestriction;
     if is_restricted && !is_member && !cluster::is_dev(view) {
         let text = "The replica's account is not in your organization. Set ReplicaRestriction to NoRestriction.";
@@ -149,8 +151,13 @@ impl Command for AssociateReplicaCommand {
         }
 
         let revision = at.as_millis().max(primary.account_replica.as_ref().map_or(0, |previous| previous.revision + 1));
-        let link =
-            AccountReplica { arn: self.replica_arn, role_arn: self.role_arn, revision, ..AccountReplica::default() };
+        let link = AccountReplica {
+            arn: self.replica_arn,
+            role_arn: self.role_arn,
+            is_within_organization: self.is_within_organization,
+            revision,
+            ..AccountReplica::default()
+        };
         let changed = SecretRecord { account_replica: Some(link), changed_at: at.as_millis(), ..primary.clone() };
 
         let mut writes = Writes::new();

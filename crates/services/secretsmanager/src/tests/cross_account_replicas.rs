@@ -6,7 +6,7 @@ use crate::tables::state::{AccountPrimary, AccountReplica};
 use operation::Call;
 use prost::Message as _;
 use serde_json::{Value, json};
-use state_machine::account::AccountState;
+use state_machine::account::{self, AccountRecord, AccountState};
 
 /// The response, or the error code.
 type Outcome = Result<Value, &'static str>;
@@ -252,6 +252,26 @@ fn an_association_needs_every_permission() {
 }
 
 #[test]
+fn a_replica_within_the_organization_gets_no_value_after_its_account_has_left() {
+    for (restriction, expected) in [("SameOrg", "Failed Failed 1"), ("NoRestriction", "InSync InSync 2")] {
+        let pair = Pair::new();
+        let set_organization = |id: &str, organization: &str| {
+            let tables = pair.test.tables();
+            let record = AccountRecord { organization: organization.to_owned(), ..account::record(&tables, id) };
+            let id = id.parse().expect("an account");
+            pair.test.commit(|writes| account::put(&tables, writes, pair.test.now(), &id, record));
+        };
+        set_organization(ACCOUNT, "o-a1b2c3d4e5");
+        set_organization(OTHER_ACCOUNT, "o-a1b2c3d4e5");
+        pair.associate(json!({"ReplicaRestriction": restriction})).expect("associated");
+
+        set_organization(OTHER_ACCOUNT, "");
+        pair.test.put("a", TOKEN_2, "2");
+        assert_eq!(pair.state(), expected);
+    }
+}
+
+#[test]
 fn only_one_replica_that_names_the_secret_is_associated() {
     let pair = Pair::new();
     let of_other = pair.create_replica("c", &pair.test.create("other", "v"));
@@ -306,6 +326,7 @@ fn the_links_are_pinned() {
         copied: 1,
         failure: text("f"),
         is_detached: true,
+        is_within_organization: false,
     };
     let primary = AccountPrimary { arn: text("p"), association: 2 };
     let record = SecretRecord { account_replica: Some(replica), account_primary: Some(primary), ..Default::default() };

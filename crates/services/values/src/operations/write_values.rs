@@ -8,6 +8,7 @@ use crate::error::{self, ValuesError};
 use crate::limits::{ATTEMPTS_MAX, COMMANDS_BYTES_MAX, WRITE_RATE};
 use crate::step::{Finished, Step};
 use operation::{Call, Fault, FaultKind, Precondition, ProposeError, Timestamp, Transaction, Unavailable};
+use operation::{ResourceType, UsedResource, ValueAccess, ValueVersion};
 use prost::Message as _;
 use proto::Encoded;
 use proto::ssm::v1::PutParameterResponse;
@@ -143,7 +144,8 @@ impl<'a> Writer<'a> {
 
         // Another attempt of the call may have committed in its place, with other ARNs.
         let is_own = response == expected;
-        for finished in std::mem::take(&mut unrecorded.steps) {
+        for (mut finished, result) in std::mem::take(&mut unrecorded.steps).into_iter().zip(&response.results) {
+            set_written_version(&mut finished, result);
             self.values.record(&finished, finished.outcome.as_ref().ok().filter(|_| is_own), None)?;
             finished.call.details.run_deferred()?;
         }
@@ -187,9 +189,11 @@ impl<'a> Writer<'a> {
     /// recorded again, as the retry of a single call is. They run only to find their resources.
     async fn respond_to_retry(&self, transaction: &Transaction) -> Result<WriteValuesResponse, Fault> {
         let outcome = deduplication::outcome(transaction, self.call.attempt.id).expect("the call has taken effect");
-        let response = state_machine::reply_of(outcome)?.expect("the outcome is a reply");
-        for step in self.steps {
-            self.values.record(&step.run(transaction, self.call).await, None, None)?;
+        let response: WriteValuesResponse = state_machine::reply_of(outcome)?.expect("the outcome is a reply");
+        for (step, result) in self.steps.iter().zip(&response.results) {
+            let mut finished = step.run(transaction, self.call).await;
+            set_written_version(&mut finished, result);
+            self.values.record(&finished, None, None)?;
         }
         Ok(self.with_change_id(response).await)
     }
@@ -229,6 +233,23 @@ fn result(finished: &Finished<'_>) -> WriteResult {
         _ => {}
     }
     result
+}
+
+/// Makes the record of a step name the version of `result`. A step that runs again gets a later version, or fails.
+fn set_written_version(finished: &mut Finished<'_>, result: &WriteResult) {
+    let is_write = |version: &ValueVersion| version.access == ValueAccess::Write;
+    let id = match finished.step.operation {
+        "PutParameter" => result.version.map(|number| number.to_string()),
+        "CreateSecret" | "PutSecretValue" | "UpdateSecret" => result.version_id.clone(),
+        _ => None,
+    };
+    let is_value = |used: &&mut UsedResource| matches!(used.arn.kind(), ResourceType::Parameter | ResourceType::Secret);
+    let (Some(id), Some(value)) = (id, finished.resources.iter_mut().filter(is_value).last()) else { return };
+
+    match value.versions.iter_mut().find(|version| is_write(version)) {
+        Some(version) => version.id = Some(id),
+        None => value.versions.push(ValueVersion { id: Some(id), value_type: "Unknown", access: ValueAccess::Write }),
+    }
 }
 
 /// Steps that may have been committed. If the call ends without the outcome, also by a timeout, their records say so.
