@@ -127,6 +127,38 @@ async fn close_is_rejected_while_others_depend_on_keys() -> Result<()> {
     Ok(())
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn close_is_rejected_while_any_allow_names_another_account() -> Result<()> {
+    let cluster = Cluster::start_with(one_node())?;
+    let owner = Root::of(&cluster, OWNER)?;
+    let central_key = Root::of(&cluster, ACCOUNT)?.create_key(&[ACCOUNT, OWNER]).await?;
+
+    let secret = json!({"Name": "s", "SecretString": "v", "KmsKeyId": central_key});
+    let secret = owner.call("secretsmanager:CreateSecret", secret).await?["ARN"].take();
+    let policy = json!({"SecretId": "s", "ResourcePolicy": allow("secretsmanager:GetSecretValue", &[GUEST])});
+    owner.call("secretsmanager:PutResourcePolicy", policy).await?;
+    check_blocked(&cluster, &format!("{GUEST}: may use {}", secret.as_str().context("an ARN")?))?;
+    owner.call("secretsmanager:DeleteResourcePolicy", json!({"SecretId": "s"})).await?;
+
+    // The account has no key, and the role has no policy yet.
+    let in_organization = json!({"StringEquals": {"aws:PrincipalOrgID": "o-a1b2c3d4e5"}});
+    let trust =
+        json!({"Effect": "Allow", "Principal": {"AWS": "*"}, "Action": "sts:AssumeRole", "Condition": in_organization});
+    owner.call("iam:CreateRole", json!({"RoleName": "r", "AssumeRolePolicyDocument": document(&trust)})).await?;
+    check_blocked(&cluster, "any account: may assume a role")?;
+    owner.call("iam:DeleteRole", json!({"RoleName": "r"})).await?;
+
+    let permission = json!({"Action": "events:PutEvents", "Principal": GUEST, "StatementId": "guest"});
+    owner.call("events:PutPermission", permission).await?;
+    check_blocked(&cluster, ":event-bus/default")?;
+    owner.call("events:RemovePermission", json!({"StatementId": "guest"})).await?;
+
+    // The policy of the managed key names everybody, and a condition limits it to the account.
+    owner.call("ssm:PutParameter", json!({"Name": "p", "Value": "v", "Type": "SecureString"})).await?;
+    ensure!(close(&cluster, OWNER, &[])?["stage"] == "waiting");
+    Ok(())
+}
+
 async fn share_key(owner: &Root, guest: &Root, key: &str) -> Result<()> {
     let share = ram::CreateResourceShareRequest {
         name: Some("keys".to_owned()),

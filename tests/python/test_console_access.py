@@ -110,7 +110,7 @@ def test_unknown_names_are_flagged_with_a_suggestion(page):
 
 def test_every_name_of_the_server_and_of_botocore_is_known(page):
     """A name that fails here is missing in crates/gateway/console/assets/policy_names.js."""
-    rows = re.findall(r'\("([\w-]+)",\s*&\[[^\]]*\],\s*\w+,\s*"([^"]*)"\)', (ACCESS / "actions.rs").read_text())
+    rows = re.findall(r'\("([\w-]+)",\s*&\[[^\]]*\],\s*\w+,\s*\w+,\s*"([^"]*)"\)', (ACCESS / "actions.rs").read_text())
     actions = {f"{service}:{name}" for service, names in rows for name in re.findall(r"\w+", names)}
     for service in {service.lower() for service, _ in rows} - {"lambda", "lockstep"}:
         model = botocore.session.get_session().get_service_model("resourcegroupstaggingapi" if service == "tag" else service)

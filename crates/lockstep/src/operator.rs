@@ -118,6 +118,9 @@ async fn run_on_node(socket: &Path, task: &Task) -> Result<Reply> {
         }
         Task::Account { task: AccountTask::Create } => credential::create(&mut node, "").await,
         Task::Account { task: AccountTask::Suspend { account } } => suspension::suspend(&mut node, account).await,
+        Task::Account { task: AccountTask::RevokeSessions { account } } => {
+            suspension::revoke_sessions(&mut node, account).await
+        }
         Task::Account { task: AccountTask::Resume { account } } => suspension::resume(&mut node, account).await,
         Task::Account { task: AccountTask::Close { account, confirm, force } } => {
             closure::close(&mut node, account, confirm.as_deref(), *force).await

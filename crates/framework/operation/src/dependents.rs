@@ -1,7 +1,9 @@
-//! Collects the other accounts and Regions that depend on an account's keys. Each service adds what it knows.
+//! Collects the other accounts and Regions that depend on an account. Each service adds what it knows.
+//!
+//! No policy is evaluated: an account depends on the owner as soon as an Allow, a grant or a share names it.
 
-use crate::replicated;
-use access::review::{self, Identity, Target};
+use crate::{replicated, share};
+use access::policy::{Policy, PolicyKind};
 use state_machine::account::{self, AccountState};
 use state_machine::{AccountId, Region, View, cluster};
 use std::collections::BTreeMap;
@@ -9,8 +11,8 @@ use std::collections::BTreeMap;
 /// Takes the place of the dependents that a search may have missed.
 pub const UNKNOWN: &str = "unknown";
 
-/// Limits one search: its resources, each multiplied by the number of roles.
-const REVIEWS_MAX: usize = 1_000_000;
+/// The reason of an account that a policy, a grant or a share of a resource names.
+pub const MAY_USE: &str = "may use";
 
 /// A search for the dependents of one account in one Region.
 pub struct Dependents<'a> {
@@ -18,10 +20,8 @@ pub struct Dependents<'a> {
     pub view: &'a dyn View,
     /// The Region.
     pub region: Region,
-    /// The account that owns the keys.
+    /// The account on which the others depend.
     pub owner: AccountId,
-    roles: Vec<Identity>,
-    reviews: usize,
     found: BTreeMap<(String, &'static str), Dependent>,
 }
 
@@ -38,26 +38,37 @@ pub struct Dependent {
 }
 
 impl<'a> Dependents<'a> {
-    /// Begins a search. `identities` are those of the owner.
-    pub fn new(view: &'a dyn View, owner: AccountId, identities: Vec<Identity>) -> Self {
-        // Another account can assume a role, but cannot become a user.
-        let roles = identities.into_iter().filter(|identity| identity.trust.is_some()).collect();
-        Self { view, region: cluster::region(view), owner, roles, reviews: 0, found: BTreeMap::new() }
+    /// Begins a search, with the accounts that the owner's resource shares name. An invitation counts, because it can be accepted.
+    pub fn new(view: &'a dyn View, owner: AccountId) -> Self {
+        let mut dependents = Self { view, region: cluster::region(view), owner, found: BTreeMap::new() };
+        for (resource, share) in share::shared_by(view, &dependents.owner) {
+            for recipient in share.recipients(view) {
+                dependents.add_account(recipient.principal.arn.account(), MAY_USE, &resource.arn(&dependents.region));
+            }
+        }
+        dependents
     }
 
-    /// Adds the accounts that can make one of the target's calls: by its policy, a grant, a share or a role.
-    pub fn add_users(&mut self, target: &Target) {
-        self.reviews += self.roles.len() + 1;
-        let readers = if self.reviews <= REVIEWS_MAX { review::readers(&self.roles, target).ok() } else { None };
-        let Some(mut readers) = readers else {
-            return self.add(UNKNOWN, "too many policies to review", &target.arn);
+    /// Adds the [outsiders](Policy::outsiders) of a policy that names users and roles by their ARNs.
+    pub fn add_policy(&mut self, resource: &impl ToString, kind: PolicyKind, text: &str) {
+        let Ok(policy) = Policy::parse(kind, text) else {
+            return self.add(UNKNOWN, "failed to parse the policy of", resource);
         };
 
-        readers.retain(|reader| reader.kind == "account");
-        readers.dedup_by(|next, first| next.principal == first.principal);
-        for reader in readers {
-            let reason = if reader.through.is_some() { "may assume a role that may use" } else { "may use" };
-            self.add_account(&reader.principal, reason, &target.arn);
+        let reason = if kind == PolicyKind::Trust { "may assume a role:" } else { MAY_USE };
+        for outsider in policy.outsiders(self.owner.as_str()) {
+            if outsider == "*" || outsider.parse::<AccountId>().is_ok() {
+                self.add_account(&outsider, reason, resource);
+            } else {
+                self.add(UNKNOWN, "only a unique id names a principal of", resource);
+            }
+        }
+    }
+
+    /// As [`Self::add_policy`], for the two fields of a resource's record. `as_given` is empty if it equals `stored`.
+    pub fn add_stored_policy(&mut self, resource: &impl ToString, stored: &str, as_given: &str) {
+        if let Some(text) = [as_given, stored].into_iter().find(|text| !text.is_empty()) {
+            self.add_policy(resource, PolicyKind::Resource, text);
         }
     }
 

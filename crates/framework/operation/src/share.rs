@@ -208,6 +208,15 @@ pub fn shared_with(view: &(impl View + ?Sized), account: &AccountId, service: &s
     resources.filter(|resource| resource.service == service).collect()
 }
 
+/// Each resource of `owner` that is in a share, with that share.
+pub fn shared_by(view: &dyn View, owner: &AccountId) -> Vec<(SharedResource, ShareId)> {
+    let parse = |(row, _): (Vec<u8>, Vec<u8>)| {
+        let [_, service, name, id] = key_parts(&row, Table::SharedResources);
+        (SharedResource::new(owner, &service, name), ShareId { owner: owner.clone(), id })
+    };
+    scan_all(view, Key::of(Table::SharedResources, owner).as_bytes()).into_iter().map(parse).collect()
+}
+
 /// The parts of a row's key.
 fn key_parts<const N: usize>(row: &[u8], table: Table) -> [String; N] {
     let mut reader = KeyReader::new(row, table).expect("a row of its table");

@@ -34,6 +34,10 @@ impl Policies for WatchedPolicies {
         self.evaluator.decide(question, rights)
     }
 
+    fn denies(&self, question: &Question<'_>, rights: &Rights) -> bool {
+        self.report(question, rights).is_some_and(|report| report.is_explicit)
+    }
+
     fn report(&self, question: &Question<'_>, rights: &Rights) -> Option<DenialReport> {
         self.evaluator.report(question, rights)
     }

@@ -296,7 +296,7 @@ export const CONDITION_KEYS = {
     'CodeSigningConfigArn EventSourceToken FunctionArn FunctionUrlAuthType InvokedViaFunctionUrl Layer Principal SecurityGroupIds',
     'SourceFunctionArn SubnetIds VpcIds',
   ],
-  lockstep: ['AuthType'],
+  lockstep: ['AuthType BypassesDeny'],
   ram: [
     'AllowsExternalPrincipals PermissionArn PermissionResourceType Principal RequestedAllowsExternalPrincipals RequestedResourceType',
     'ResourceArn ResourceShareName ResourceTag/ RetainSharingOnAccountLeaveOrganization ShareOwnerAccountId',

@@ -372,6 +372,11 @@ pub enum AccountTask {
         /// The account's number.
         account: String,
     },
+    /// Ends all sign-ins and temporary credentials of an account, also while it is suspended. Exits with code 3 if a Region has not confirmed.
+    RevokeSessions {
+        /// The account's number.
+        account: String,
+    },
     /// Suspends an account, and deletes all its keys and data after 30 days. Exits with code 3 if a Region has not confirmed.
     Close {
         /// The account's number.
@@ -379,7 +384,7 @@ pub enum AccountTask {
         /// The number again. Without it, the command asks.
         #[arg(long, value_name = "ACCOUNT")]
         confirm: Option<String>,
-        /// Closes it although other accounts or Regions depend on its keys, or that is unknown.
+        /// Closes it although other accounts or Regions may depend on it, or that is unknown.
         #[arg(long)]
         force: bool,
     },

@@ -26,8 +26,8 @@ pub(super) async fn close(
     let report = node.close_account(request).await.map_err(rejected)?.into_inner();
     ensure!(
         !report.is_rejected,
-        "nothing was changed, because others may depend on the keys of account {account}:\n{}\nMove them to other \
-         keys, or add --force. What only these keys decrypt is lost with the account",
+        "nothing was changed, because others may depend on account {account}:\n{}\nMove them to other keys and remove \
+         their access, or add --force. What only these keys decrypt is lost with the account",
         dependents::describe(&report.dependents)
     );
     Ok(reply(account, &report)?.with_other_regions(&report.other_regions))
@@ -73,7 +73,7 @@ fn reply(account: &str, report: &ClosureReport) -> Result<Reply> {
         lines.push(format!("To undo the closure: lockstep operator account resume {account}"));
     }
     if !report.dependents.is_empty() {
-        lines.push(format!("These depend on its keys:\n{}", dependents::describe(&report.dependents)));
+        lines.push(format!("These may depend on it:\n{}", dependents::describe(&report.dependents)));
     }
 
     let has_finding = matches!(report.stage(), ClosureStage::Unconfirmed | ClosureStage::Held | ClosureStage::Blocked);

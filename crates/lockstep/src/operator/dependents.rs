@@ -1,4 +1,4 @@
-//! Prints the accounts and Regions that depend on an account's keys.
+//! Prints the accounts and Regions that depend on an account.
 
 use node::v1::AccountDependent;
 use serde_json::{Value, json};

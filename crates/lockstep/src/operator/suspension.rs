@@ -1,4 +1,4 @@
-//! `lockstep operator account suspend` and `resume`.
+//! `lockstep operator account suspend`, `resume` and `revoke-sessions`.
 
 use super::response::Reply;
 use super::{dependents, rejected};
@@ -19,9 +19,9 @@ pub(super) async fn suspend(node: &mut AdminClient, account: &str) -> Result<Rep
     let response = node.suspend_account(request).await.map_err(rejected)?.into_inner();
 
     let affected = if response.dependents.is_empty() {
-        "No other account depends on its keys.".to_owned()
+        "None of its policies, grants and shares names another account, and no stored value of another one needs its keys.".to_owned()
     } else {
-        format!("These depend on its keys:\n{}", dependents::describe(&response.dependents))
+        format!("These may depend on it:\n{}", dependents::describe(&response.dependents))
     };
     let mut reply = reply(account, &response);
     reply.document["dependents"] = dependents::to_json(&response.dependents);
@@ -39,6 +39,15 @@ pub(super) async fn suspend(node: &mut AdminClient, account: &str) -> Result<Rep
 pub(super) async fn resume(node: &mut AdminClient, account: &str) -> Result<Reply> {
     let request = AccountStateRequest { account: account.to_owned() };
     Ok(reply(account, node.resume_account(request).await.map_err(rejected)?.get_ref()))
+}
+
+pub(super) async fn revoke_sessions(node: &mut AdminClient, account: &str) -> Result<Reply> {
+    let request = AccountStateRequest { account: account.to_owned() };
+    let response = node.revoke_account_sessions(request).await.map_err(rejected)?.into_inner();
+    let mut reply = reply(account, &response);
+    reply.explanation =
+        format!("Revoked its sign-ins and temporary credentials. Access keys stay. {}", reply.explanation);
+    Ok(reply)
 }
 
 fn reply(account: &str, response: &AccountStateResponse) -> Reply {

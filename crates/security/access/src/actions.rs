@@ -12,6 +12,7 @@
 
 use crate::ResourceType;
 use crate::ResourceType::*;
+use Aftermath::{Harmless, Lasting};
 use Tokens::{Accepted, Rejected};
 use foldhash::fast::FixedState;
 use std::collections::{BTreeSet, HashMap};
@@ -27,180 +28,225 @@ pub enum Tokens {
     Rejected,
 }
 
+/// Whether a successful call can leave access behind after its caller's credentials have ended. In doubt, it can.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Aftermath {
+    /// It only reads or ends something. Or it reads or writes a value, starts a session, or consists of calls with records of their
+    /// own, all of which a person's history follows.
+    Harmless,
+    /// It can show a credential, allow somebody something, lift a Deny, or send data somewhere. Tags and aliases can, too.
+    Lasting,
+}
+
 /// Operations without an action of their own name.
-const OTHER_OPERATIONS: &[(&str, Tokens, &str)] = &[
-    ("acm", Accepted, "FollowCertificate"),
-    ("acm-pca", Accepted, "BatchCreateCertificateAuthorityReplica"),
-    ("kms", Accepted, "ReEncrypt"),
-    ("lockstep", Accepted, "ChangeValues ExportValues ListValueChanges RollBackValues"),
-    ("lockstep", Accepted, "CheckPolicy GetAccessHistory GetValues ImportValues ListSignedInPeople WriteValues"),
-    ("lockstep", Accepted, "ListIdentityRegions"),
-    ("lockstep", Rejected, "GetOwnAccess GrantAccess ListAccessGrants OffboardPerson RevokeAccess"),
-    ("lockstep", Rejected, "DeleteSignInProvider ListReaders PlanAccess PutSignInDeviceClient PutSignInProvider"),
-    ("secretsmanager", Accepted, "ListSecretLogins ListSecretVersionAuthors ProbeSecretLogin Watch"),
-    ("SNS", Accepted, "PublishBatch"),
-    ("ssm", Accepted, "Watch"),
-    ("sts", Accepted, "GetCallerIdentity"),
-    ("sts", Rejected, "GetSessionToken"),
+const OTHER_OPERATIONS: &[(&str, Tokens, Aftermath, &str)] = &[
+    ("acm", Accepted, Lasting, "FollowCertificate"),
+    ("acm-pca", Accepted, Lasting, "BatchCreateCertificateAuthorityReplica"),
+    ("kms", Accepted, Harmless, "ReEncrypt"),
+    ("lockstep", Accepted, Harmless, "ChangeValues ExportValues ListValueChanges RollBackValues"),
+    (
+        "lockstep",
+        Accepted,
+        Harmless,
+        "\
+        CheckPolicy GetAccessHistory GetValues ImportValues ListSignedInPeople WriteValues",
+    ),
+    ("lockstep", Accepted, Harmless, "ListIdentityRegions"),
+    ("lockstep", Rejected, Harmless, "GetOwnAccess GrantAccess ListAccessGrants OffboardPerson RevokeAccess"),
+    ("lockstep", Rejected, Harmless, "DeleteSignInProvider ListReaders PlanAccess"),
+    ("lockstep", Rejected, Lasting, "PutSignInDeviceClient PutSignInProvider"),
+    ("secretsmanager", Accepted, Harmless, "ListSecretLogins ListSecretVersionAuthors ProbeSecretLogin Watch"),
+    ("SNS", Accepted, Harmless, "PublishBatch"),
+    ("ssm", Accepted, Harmless, "Watch"),
+    ("sts", Accepted, Harmless, "GetCallerIdentity"),
+    ("sts", Rejected, Harmless, "GetSessionToken"),
 ];
 
-/// The service, the types, the rights of bearer tokens, and the actions.
+/// The service, the types, the rights of bearer tokens, what a call leaves behind, and the actions.
 #[rustfmt::skip]
-const ACTIONS: &[(&str, &[ResourceType], Tokens, &str)] = &[
-    ("acm", &[AcmeBinding], Accepted, "\
+const ACTIONS: &[(&str, &[ResourceType], Tokens, Aftermath, &str)] = &[
+    ("acm", &[AcmeBinding], Accepted, Harmless, "\
         DeleteAcmeExternalAccountBinding DescribeAcmeExternalAccountBinding RevokeAcmeExternalAccountBinding"),
-    ("acm", &[AcmeBinding], Rejected, "GetAcmeExternalAccountBindingCredentials"),
-    ("acm", &[AcmeDomainValidation], Accepted, "\
-        DeleteAcmeDomainValidation DescribeAcmeDomainValidation UpdateAcmeDomainValidation"),
-    ("acm", &[AcmeDomainValidation, AcmeEndpoint, AcmeBinding], Accepted, "\
-        ListTagsForResource TagResource UntagResource"),
-    ("acm", &[AcmeEndpoint], Accepted, "\
-        CreateAcmeDomainValidation DeleteAcmeEndpoint DescribeAcmeAccount DescribeAcmeEndpoint ListAcmeAccounts \
-        ListAcmeDomainValidations ListAcmeExternalAccountBindings RevokeAcmeAccount UpdateAcmeEndpoint"),
-    ("acm", &[AcmeEndpoint], Rejected, "CreateAcmeExternalAccountBinding"),
-    ("acm", &[All], Accepted, "\
-        CreateAcmeEndpoint GetAccountConfiguration ListAcmeEndpoints ListCertificates PutAccountConfiguration \
-        RequestCertificate SearchCertificates"),
-    ("acm", &[Certificate], Accepted, "\
-        DeleteCertificate DescribeCertificate ExportCertificate GetCertificate ListCertificateDomainValidations \
-        ListTagsForCertificate RemoveTagsFromCertificate RenewCertificate ResendValidationEmail RevokeCertificate \
-        UpdateCertificateOptions"),
-    ("acm", &[Certificate, All], Accepted, "AddTagsToCertificate ImportCertificate"),
-    ("acm-pca", &[All], Accepted, "CreateCertificateAuthority ListCertificateAuthorities"),
-    ("acm-pca", &[CertificateAuthority], Accepted, "\
-        CreateCertificateAuthorityAuditReport CreateCertificateAuthorityReplica CreatePermission \
-        DeleteCertificateAuthority DeletePermission DeletePolicy DescribeCertificateAuthority \
-        DescribeCertificateAuthorityAuditReport GetCertificate GetCertificateAuthorityCertificate \
-        GetCertificateAuthorityCsr GetPolicy ImportCertificateAuthorityCertificate IssueCertificate \
-        ListCertificateAuthorityReplicas ListPermissions ListTags PutPolicy RestoreCertificateAuthority \
-        RevokeCertificate UntagCertificateAuthority UpdateCertificateAuthority"),
-    ("acm-pca", &[CertificateAuthority, All], Accepted, "TagCertificateAuthority"),
-    ("cloudformation", &[All], Accepted, "ListExports ListImports ListStacks ValidateTemplate"),
-    ("cloudformation", &[Stack], Accepted, "\
-        DescribeChangeSet DescribeStackEvents DescribeStackResource DescribeStackResources GetTemplate ListChangeSets \
-        ListStackResources"),
-    ("cloudformation", &[Stack], Rejected, "\
-        CancelUpdateStack ContinueUpdateRollback CreateChangeSet CreateStack DeleteChangeSet DeleteStack \
-        ExecuteChangeSet RollbackStack UpdateStack UpdateTerminationProtection"),
-    ("cloudformation", &[Stack, All], Accepted, "DescribeStacks GetTemplateSummary"),
-    ("cloudtrail", &[All], Accepted, "DescribeTrails ListPublicKeys ListTrails LookupEvents"),
-    ("cloudtrail", &[Trail], Accepted, "\
-        AddTags CreateTrail DeleteTrail GetEventSelectors GetTrail GetTrailStatus ListTags PutEventSelectors \
-        RemoveTags StartLogging StopLogging UpdateTrail"),
-    ("cloudwatch", &[Alarm], Accepted, "ListTagsForResource PutMetricAlarm SetAlarmState TagResource UntagResource"),
-    ("cloudwatch", &[Alarm, All], Accepted, "\
-        DeleteAlarms DescribeAlarmHistory DescribeAlarms DisableAlarmActions EnableAlarmActions"),
-    ("cloudwatch", &[All], Accepted, "\
+    ("acm", &[AcmeBinding], Rejected, Lasting, "GetAcmeExternalAccountBindingCredentials"),
+    ("acm", &[AcmeDomainValidation], Accepted, Harmless, "DeleteAcmeDomainValidation DescribeAcmeDomainValidation"),
+    ("acm", &[AcmeDomainValidation], Accepted, Lasting, "UpdateAcmeDomainValidation"),
+    ("acm", &[AcmeDomainValidation, AcmeEndpoint, AcmeBinding], Accepted, Harmless, "ListTagsForResource"),
+    ("acm", &[AcmeDomainValidation, AcmeEndpoint, AcmeBinding], Accepted, Lasting, "TagResource UntagResource"),
+    ("acm", &[AcmeEndpoint], Accepted, Harmless, "\
+        DeleteAcmeEndpoint DescribeAcmeAccount DescribeAcmeEndpoint ListAcmeAccounts ListAcmeDomainValidations \
+        ListAcmeExternalAccountBindings RevokeAcmeAccount"),
+    ("acm", &[AcmeEndpoint], Accepted, Lasting, "CreateAcmeDomainValidation UpdateAcmeEndpoint"),
+    ("acm", &[AcmeEndpoint], Rejected, Lasting, "CreateAcmeExternalAccountBinding"),
+    ("acm", &[All], Accepted, Harmless, "\
+        GetAccountConfiguration ListAcmeEndpoints ListCertificates PutAccountConfiguration RequestCertificate \
+        SearchCertificates"),
+    ("acm", &[All], Accepted, Lasting, "CreateAcmeEndpoint"),
+    ("acm", &[Certificate], Accepted, Harmless, "\
+        DeleteCertificate DescribeCertificate GetCertificate ListCertificateDomainValidations ListTagsForCertificate \
+        RenewCertificate ResendValidationEmail RevokeCertificate"),
+    ("acm", &[Certificate], Accepted, Lasting, "ExportCertificate RemoveTagsFromCertificate UpdateCertificateOptions"),
+    ("acm", &[Certificate, All], Accepted, Lasting, "AddTagsToCertificate ImportCertificate"),
+    ("acm-pca", &[All], Accepted, Harmless, "CreateCertificateAuthority ListCertificateAuthorities"),
+    ("acm-pca", &[CertificateAuthority], Accepted, Harmless, "\
+        CreateCertificateAuthorityAuditReport DeleteCertificateAuthority DeletePermission \
+        DescribeCertificateAuthority DescribeCertificateAuthorityAuditReport GetCertificate \
+        GetCertificateAuthorityCertificate GetCertificateAuthorityCsr GetPolicy ListCertificateAuthorityReplicas \
+        ListPermissions ListTags RevokeCertificate"),
+    ("acm-pca", &[CertificateAuthority], Accepted, Lasting, "\
+        CreateCertificateAuthorityReplica CreatePermission DeletePolicy ImportCertificateAuthorityCertificate \
+        IssueCertificate PutPolicy RestoreCertificateAuthority UntagCertificateAuthority UpdateCertificateAuthority"),
+    ("acm-pca", &[CertificateAuthority, All], Accepted, Lasting, "TagCertificateAuthority"),
+    ("cloudformation", &[All], Accepted, Harmless, "ListExports ListImports ListStacks ValidateTemplate"),
+    ("cloudformation", &[Stack], Accepted, Harmless, "\
+        DescribeChangeSet DescribeStackEvents DescribeStackResource DescribeStackResources GetTemplate \
+        ListChangeSets ListStackResources"),
+    ("cloudformation", &[Stack], Rejected, Harmless, "\
+        CancelUpdateStack ContinueUpdateRollback DeleteChangeSet DeleteStack ExecuteChangeSet RollbackStack \
+        UpdateTerminationProtection"),
+    ("cloudformation", &[Stack], Rejected, Lasting, "CreateChangeSet CreateStack UpdateStack"),
+    ("cloudformation", &[Stack, All], Accepted, Harmless, "DescribeStacks GetTemplateSummary"),
+    ("cloudtrail", &[All], Accepted, Harmless, "DescribeTrails ListPublicKeys ListTrails LookupEvents"),
+    ("cloudtrail", &[Trail], Accepted, Harmless, "\
+        DeleteTrail GetEventSelectors GetTrail GetTrailStatus ListTags StopLogging"),
+    ("cloudtrail", &[Trail], Accepted, Lasting, "\
+        AddTags CreateTrail PutEventSelectors RemoveTags StartLogging UpdateTrail"),
+    ("cloudwatch", &[Alarm], Accepted, Harmless, "ListTagsForResource SetAlarmState"),
+    ("cloudwatch", &[Alarm], Accepted, Lasting, "PutMetricAlarm TagResource UntagResource"),
+    ("cloudwatch", &[Alarm, All], Accepted, Harmless, "\
+        DeleteAlarms DescribeAlarmHistory DescribeAlarms DisableAlarmActions"),
+    ("cloudwatch", &[Alarm, All], Accepted, Lasting, "EnableAlarmActions"),
+    ("cloudwatch", &[All], Accepted, Harmless, "\
         DescribeAlarmsForMetric GetMetricData GetMetricStatistics ListMetrics PutMetricData"),
-    ("events", &[All], Accepted, "ListEventBuses ListRuleNamesByTarget TestEventPattern"),
-    ("events", &[All, Rule], Accepted, "ListRules"),
-    ("events", &[EventBus], Accepted, "\
-        CreateEventBus DeleteEventBus DescribeEventBus PutEvents PutPermission RemovePermission UpdateEventBus"),
-    ("events", &[EventBus, Rule], Accepted, "ListTagsForResource TagResource UntagResource"),
-    ("events", &[Rule], Accepted, "\
-        DeleteRule DescribeRule DisableRule EnableRule ListTargetsByRule PutRule PutTargets RemoveTargets"),
-    ("iam", &[All], Rejected, "\
+    ("events", &[All], Accepted, Harmless, "ListEventBuses ListRuleNamesByTarget TestEventPattern"),
+    ("events", &[All, Rule], Accepted, Harmless, "ListRules"),
+    ("events", &[EventBus], Accepted, Harmless, "CreateEventBus DeleteEventBus DescribeEventBus PutEvents"),
+    ("events", &[EventBus], Accepted, Lasting, "PutPermission RemovePermission UpdateEventBus"),
+    ("events", &[EventBus, Rule], Accepted, Harmless, "ListTagsForResource"),
+    ("events", &[EventBus, Rule], Accepted, Lasting, "TagResource UntagResource"),
+    ("events", &[Rule], Accepted, Harmless, "DeleteRule DescribeRule DisableRule ListTargetsByRule RemoveTargets"),
+    ("events", &[Rule], Accepted, Lasting, "EnableRule PutRule PutTargets"),
+    ("iam", &[All], Rejected, Harmless, "\
         CreateAccountAlias DeleteAccountAlias DeleteAccountPasswordPolicy GenerateCredentialReport \
         GetAccountAuthorizationDetails GetAccountPasswordPolicy GetAccountSummary GetContextKeysForCustomPolicy \
         GetCredentialReport ListAccountAliases ListGroups ListInstanceProfiles ListOpenIDConnectProviders \
         ListPolicies ListRoles ListSAMLProviders ListServerCertificates ListUsers ListVirtualMFADevices \
         SetSecurityTokenServicePreferences SimulateCustomPolicy UpdateAccountPasswordPolicy"),
-    ("iam", &[Group], Rejected, "\
-        AddUserToGroup AttachGroupPolicy CreateGroup DeleteGroup DeleteGroupPolicy DetachGroupPolicy GetGroup \
-        GetGroupPolicy ListAttachedGroupPolicies ListGroupPolicies PutGroupPolicy RemoveUserFromGroup UpdateGroup"),
-    ("iam", &[Group, Role, User], Rejected, "\
+    ("iam", &[Group], Rejected, Harmless, "\
+        CreateGroup DeleteGroup GetGroup GetGroupPolicy ListAttachedGroupPolicies ListGroupPolicies"),
+    ("iam", &[Group], Rejected, Lasting, "\
+        AddUserToGroup AttachGroupPolicy DeleteGroupPolicy DetachGroupPolicy PutGroupPolicy RemoveUserFromGroup \
+        UpdateGroup"),
+    ("iam", &[Group, Role, User], Rejected, Harmless, "\
         GetContextKeysForPrincipalPolicy ListPoliciesGrantingServiceAccess SimulatePrincipalPolicy"),
-    ("iam", &[InstanceProfile], Rejected, "\
-        AddRoleToInstanceProfile CreateInstanceProfile DeleteInstanceProfile GetInstanceProfile \
-        ListInstanceProfileTags RemoveRoleFromInstanceProfile TagInstanceProfile UntagInstanceProfile"),
-    ("iam", &[MfaDevice], Rejected, "\
-        CreateVirtualMFADevice DeleteVirtualMFADevice ListMFADeviceTags TagMFADevice UntagMFADevice"),
-    ("iam", &[OidcProvider], Rejected, "\
-        AddClientIDToOpenIDConnectProvider CreateOpenIDConnectProvider DeleteOpenIDConnectProvider \
-        GetOpenIDConnectProvider ListOpenIDConnectProviderTags RemoveClientIDFromOpenIDConnectProvider \
-        TagOpenIDConnectProvider UntagOpenIDConnectProvider UpdateOpenIDConnectProviderThumbprint"),
-    ("iam", &[Policy], Rejected, "\
-        CreatePolicy CreatePolicyVersion DeletePolicy DeletePolicyVersion GetPolicy GetPolicyVersion \
-        ListEntitiesForPolicy ListPolicyTags ListPolicyVersions SetDefaultPolicyVersion TagPolicy UntagPolicy"),
-    ("iam", &[Role], Rejected, "\
-        AttachRolePolicy CreateRole CreateServiceLinkedRole DeleteRole DeleteRolePermissionsBoundary DeleteRolePolicy \
-        DeleteServiceLinkedRole DetachRolePolicy GetRole GetRolePolicy GetServiceLinkedRoleDeletionStatus \
-        ListAttachedRolePolicies ListInstanceProfilesForRole ListRolePolicies ListRoleTags PassRole \
-        PutRolePermissionsBoundary PutRolePolicy TagRole UntagRole UpdateAssumeRolePolicy UpdateRole \
-        UpdateRoleDescription"),
-    ("iam", &[User], Rejected, "\
-        AttachUserPolicy CreateUser DeleteUser DeleteUserPermissionsBoundary DeleteUserPolicy DetachUserPolicy \
-        GetUserPolicy ListAttachedUserPolicies ListGroupsForUser ListUserPolicies ListUserTags \
-        PutUserPermissionsBoundary PutUserPolicy TagUser UntagUser UpdateUser"),
-    ("iam", &[User, Root], Rejected, "\
-        CreateAccessKey DeactivateMFADevice DeleteAccessKey DeleteLoginProfile EnableMFADevice GetAccessKeyLastUsed \
-        GetLoginProfile GetMFADevice GetUser ListAccessKeys ListMFADevices ListSSHPublicKeys ListSigningCertificates \
-        ResyncMFADevice UpdateAccessKey"),
-    ("iam", &[User, Root, All], Rejected, "ListServiceSpecificCredentials"),
-    ("kms", &[All], Accepted, "\
-        ConnectCustomKeyStore CreateCustomKeyStore CreateKey DeleteCustomKeyStore DescribeCustomKeyStores \
-        DisconnectCustomKeyStore GenerateRandom ListAliases ListKeys ListRetirableGrants UpdateCustomKeyStore"),
-    ("kms", &[Key, Alias], Accepted, "\
-        CancelKeyDeletion CreateAlias CreateGrant Decapsulate Decrypt DeleteAlias DeleteImportedKeyMaterial \
-        DeriveSharedSecret DescribeKey DisableKey DisableKeyRotation EnableKey EnableKeyRotation Encapsulate Encrypt \
-        GenerateDataKey GenerateDataKeyPair GenerateDataKeyPairWithoutPlaintext GenerateDataKeyWithoutPlaintext \
-        GenerateMac GetKeyLastUsage GetKeyPolicy GetKeyRotationStatus GetParametersForImport GetPublicKey \
-        ImportKeyMaterial ListGrants ListKeyPolicies ListKeyRotations ListResourceTags PutKeyPolicy ReEncryptFrom \
-        ReEncryptTo ReplicateKey RetireGrant RevokeGrant RotateKeyOnDemand ScheduleKeyDeletion Sign UntagResource \
-        UpdateAlias UpdateKeyDescription UpdatePrimaryRegion Verify VerifyMac"),
-    ("kms", &[Key, Alias, All], Accepted, "TagResource"),
-    ("lambda", &[Function], Accepted, "InvokeFunction"),
-    ("lockstep", &[Cluster], Accepted, "DescribeAccount DescribeCluster ListQuotas RevokeSessions"),
-    ("ram", &[All], Accepted, "\
-        CreateResourceShare GetResourceShareAssociations GetResourceShareInvitations GetResourceShares \
-        ListPermissions ListPrincipals ListResourceTypes ListResources"),
-    ("ram", &[Share], Accepted, "\
-        AssociateResourceShare DeleteResourceShare DisassociateResourceShare ListResourceSharePermissions \
-        PromoteResourceShareCreatedFromPolicy TagResource UntagResource UpdateResourceShare"),
-    ("ram", &[ShareInvitation], Accepted, "\
+    ("iam", &[InstanceProfile], Rejected, Harmless, "\
+        CreateInstanceProfile DeleteInstanceProfile GetInstanceProfile ListInstanceProfileTags \
+        RemoveRoleFromInstanceProfile"),
+    ("iam", &[InstanceProfile], Rejected, Lasting, "AddRoleToInstanceProfile TagInstanceProfile UntagInstanceProfile"),
+    ("iam", &[MfaDevice], Rejected, Harmless, "DeleteVirtualMFADevice ListMFADeviceTags"),
+    ("iam", &[MfaDevice], Rejected, Lasting, "CreateVirtualMFADevice TagMFADevice UntagMFADevice"),
+    ("iam", &[OidcProvider], Rejected, Harmless, "\
+        DeleteOpenIDConnectProvider GetOpenIDConnectProvider ListOpenIDConnectProviderTags \
+        RemoveClientIDFromOpenIDConnectProvider"),
+    ("iam", &[OidcProvider], Rejected, Lasting, "\
+        AddClientIDToOpenIDConnectProvider CreateOpenIDConnectProvider TagOpenIDConnectProvider \
+        UntagOpenIDConnectProvider UpdateOpenIDConnectProviderThumbprint"),
+    ("iam", &[Policy], Rejected, Harmless, "\
+        CreatePolicy DeletePolicy DeletePolicyVersion GetPolicy GetPolicyVersion ListEntitiesForPolicy \
+        ListPolicyTags ListPolicyVersions"),
+    ("iam", &[Policy], Rejected, Lasting, "CreatePolicyVersion SetDefaultPolicyVersion TagPolicy UntagPolicy"),
+    ("iam", &[Role], Rejected, Harmless, "\
+        DeleteRole DeleteServiceLinkedRole GetRole GetRolePolicy GetServiceLinkedRoleDeletionStatus \
+        ListAttachedRolePolicies ListInstanceProfilesForRole ListRolePolicies ListRoleTags UpdateRoleDescription"),
+    ("iam", &[Role], Rejected, Lasting, "\
+        AttachRolePolicy CreateRole CreateServiceLinkedRole DeleteRolePermissionsBoundary DeleteRolePolicy \
+        DetachRolePolicy PassRole PutRolePermissionsBoundary PutRolePolicy TagRole UntagRole UpdateAssumeRolePolicy \
+        UpdateRole"),
+    ("iam", &[User], Rejected, Harmless, "\
+        CreateUser DeleteUser GetUserPolicy ListAttachedUserPolicies ListGroupsForUser ListUserPolicies ListUserTags"),
+    ("iam", &[User], Rejected, Lasting, "\
+        AttachUserPolicy DeleteUserPermissionsBoundary DeleteUserPolicy DetachUserPolicy PutUserPermissionsBoundary \
+        PutUserPolicy TagUser UntagUser UpdateUser"),
+    ("iam", &[User, Root], Rejected, Harmless, "\
+        DeactivateMFADevice DeleteAccessKey DeleteLoginProfile GetAccessKeyLastUsed GetLoginProfile GetMFADevice \
+        GetUser ListAccessKeys ListMFADevices ListSSHPublicKeys ListSigningCertificates ResyncMFADevice"),
+    ("iam", &[User, Root], Rejected, Lasting, "CreateAccessKey EnableMFADevice UpdateAccessKey"),
+    ("iam", &[User, Root, All], Rejected, Harmless, "ListServiceSpecificCredentials"),
+    ("kms", &[All], Accepted, Harmless, "\
+        ConnectCustomKeyStore DeleteCustomKeyStore DescribeCustomKeyStores DisconnectCustomKeyStore GenerateRandom \
+        ListAliases ListKeys ListRetirableGrants"),
+    ("kms", &[All], Accepted, Lasting, "CreateCustomKeyStore CreateKey UpdateCustomKeyStore"),
+    ("kms", &[Key, Alias], Accepted, Harmless, "\
+        Decapsulate Decrypt DeleteImportedKeyMaterial DeriveSharedSecret DescribeKey DisableKey DisableKeyRotation \
+        EnableKeyRotation Encapsulate Encrypt GenerateDataKey GenerateDataKeyPair \
+        GenerateDataKeyPairWithoutPlaintext GenerateDataKeyWithoutPlaintext GenerateMac GetKeyLastUsage GetKeyPolicy \
+        GetKeyRotationStatus GetParametersForImport GetPublicKey ListGrants ListKeyPolicies ListKeyRotations \
+        ListResourceTags ReEncryptFrom ReEncryptTo RetireGrant RevokeGrant RotateKeyOnDemand ScheduleKeyDeletion \
+        Sign UpdateKeyDescription UpdatePrimaryRegion Verify VerifyMac"),
+    ("kms", &[Key, Alias], Accepted, Lasting, "\
+        CancelKeyDeletion CreateAlias CreateGrant DeleteAlias EnableKey ImportKeyMaterial PutKeyPolicy ReplicateKey \
+        UntagResource UpdateAlias"),
+    ("kms", &[Key, Alias, All], Accepted, Lasting, "TagResource"),
+    ("lambda", &[Function], Accepted, Harmless, "InvokeFunction"),
+    ("lockstep", &[Cluster], Accepted, Harmless, "DescribeAccount DescribeCluster ListQuotas RevokeSessions"),
+    ("ram", &[All], Accepted, Harmless, "\
+        GetResourceShareAssociations GetResourceShareInvitations GetResourceShares ListPermissions ListPrincipals \
+        ListResourceTypes ListResources"),
+    ("ram", &[All], Accepted, Lasting, "CreateResourceShare"),
+    ("ram", &[Share], Accepted, Harmless, "DeleteResourceShare DisassociateResourceShare ListResourceSharePermissions"),
+    ("ram", &[Share], Accepted, Lasting, "\
+        AssociateResourceShare PromoteResourceShareCreatedFromPolicy TagResource UntagResource UpdateResourceShare"),
+    ("ram", &[ShareInvitation], Accepted, Harmless, "\
         AcceptResourceShareInvitation ListPendingInvitationResources RejectResourceShareInvitation"),
-    ("ram", &[SharePermission], Accepted, "GetPermission"),
-    ("rolesanywhere", &[All], Accepted, "ListCrls ListProfiles ListTrustAnchors"),
-    ("rolesanywhere", &[All], Rejected, "CreateProfile CreateTrustAnchor ImportCrl"),
-    ("rolesanywhere", &[Crl], Accepted, "GetCrl"),
-    ("rolesanywhere", &[Crl], Rejected, "DeleteCrl DisableCrl EnableCrl UpdateCrl"),
-    ("rolesanywhere", &[Crl, Profile, TrustAnchor], Accepted, "ListTagsForResource"),
-    ("rolesanywhere", &[Crl, Profile, TrustAnchor], Rejected, "UntagResource"),
-    ("rolesanywhere", &[Crl, Profile, TrustAnchor, All], Rejected, "TagResource"),
-    ("rolesanywhere", &[Profile], Accepted, "GetProfile"),
-    ("rolesanywhere", &[Profile], Rejected, "\
-        DeleteAttributeMapping DeleteProfile DisableProfile EnableProfile PutAttributeMapping UpdateProfile"),
-    ("rolesanywhere", &[TrustAnchor], Accepted, "GetTrustAnchor"),
-    ("rolesanywhere", &[TrustAnchor], Rejected, "\
-        CreateSession DeleteTrustAnchor DisableTrustAnchor EnableTrustAnchor UpdateTrustAnchor"),
-    ("secretsmanager", &[All], Accepted, "BatchGetSecretValue GetRandomPassword ListSecrets"),
-    ("secretsmanager", &[Secret], Accepted, "\
-        AcceptCrossAccountReplication AssociateCrossAccountReplica CancelRotateSecret CreateSecret \
-        DeleteResourcePolicy DeleteSecret DescribeSecret DisassociateCrossAccountReplica GetResourcePolicy \
-        GetSecretValue ListResourcePolicies ListSecretVersionIds PutSecretValue RemoveRegionsFromReplication \
-        ReplicateSecretToRegions RestoreSecret RotateSecret StopReplicationToReplica TagResource UntagResource \
-        UpdateSecret UpdateSecretVersionStage"),
+    ("ram", &[SharePermission], Accepted, Harmless, "GetPermission"),
+    ("rolesanywhere", &[All], Accepted, Harmless, "ListCrls ListProfiles ListTrustAnchors"),
+    ("rolesanywhere", &[All], Rejected, Harmless, "ImportCrl"),
+    ("rolesanywhere", &[All], Rejected, Lasting, "CreateProfile CreateTrustAnchor"),
+    ("rolesanywhere", &[Crl], Accepted, Harmless, "GetCrl"),
+    ("rolesanywhere", &[Crl], Rejected, Harmless, "EnableCrl"),
+    ("rolesanywhere", &[Crl], Rejected, Lasting, "DeleteCrl DisableCrl UpdateCrl"),
+    ("rolesanywhere", &[Crl, Profile, TrustAnchor], Accepted, Harmless, "ListTagsForResource"),
+    ("rolesanywhere", &[Crl, Profile, TrustAnchor], Rejected, Lasting, "UntagResource"),
+    ("rolesanywhere", &[Crl, Profile, TrustAnchor, All], Rejected, Lasting, "TagResource"),
+    ("rolesanywhere", &[Profile], Accepted, Harmless, "GetProfile"),
+    ("rolesanywhere", &[Profile], Rejected, Harmless, "DeleteProfile DisableProfile"),
+    ("rolesanywhere", &[Profile], Rejected, Lasting, "\
+        DeleteAttributeMapping EnableProfile PutAttributeMapping UpdateProfile"),
+    ("rolesanywhere", &[TrustAnchor], Accepted, Harmless, "GetTrustAnchor"),
+    ("rolesanywhere", &[TrustAnchor], Rejected, Harmless, "CreateSession DeleteTrustAnchor DisableTrustAnchor"),
+    ("rolesanywhere", &[TrustAnchor], Rejected, Lasting, "EnableTrustAnchor UpdateTrustAnchor"),
+    ("secretsmanager", &[All], Accepted, Harmless, "BatchGetSecretValue GetRandomPassword ListSecrets"),
+    ("secretsmanager", &[Secret], Accepted, Harmless, "\
+        CancelRotateSecret CreateSecret DeleteSecret DescribeSecret DisassociateCrossAccountReplica \
+        GetResourcePolicy GetSecretValue ListResourcePolicies ListSecretVersionIds PutSecretValue \
+        RemoveRegionsFromReplication StopReplicationToReplica UpdateSecret UpdateSecretVersionStage"),
+    ("secretsmanager", &[Secret], Accepted, Lasting, "\
+        AcceptCrossAccountReplication AssociateCrossAccountReplica DeleteResourcePolicy ReplicateSecretToRegions \
+        RestoreSecret RotateSecret TagResource UntagResource"),
     // AWS does not have this action.
-    ("secretsmanager", &[Secret], Accepted, "DestroySecretVersion"),
-    ("secretsmanager", &[Secret, All], Accepted, "PutResourcePolicy ValidateResourcePolicy"),
-    ("SNS", &[All], Accepted, "ListSubscriptions ListTopics"),
-    ("SNS", &[Topic], Accepted, "\
-        AddPermission ConfirmSubscription CreateTopic DeleteTopic GetSubscriptionAttributes GetTopicAttributes \
-        ListSubscriptionsByTopic ListTagsForResource RemovePermission SetSubscriptionAttributes SetTopicAttributes \
-        Subscribe TagResource Unsubscribe UntagResource"),
-    ("SNS", &[Topic, All], Accepted, "Publish"),
-    ("ssm", &[All], Accepted, "DescribeParameters"),
-    ("ssm", &[Parameter], Accepted, "\
-        AddTagsToResource DeleteParameter DeleteParameters DeleteResourcePolicy GetParameterHistory \
-        GetParametersByPath GetResourcePolicies LabelParameterVersion ListTagsForResource PutParameter \
-        PutResourcePolicy RemoveTagsFromResource UnlabelParameterVersion"),
-    ("ssm", &[Parameter, All], Accepted, "GetParameter GetParameters"),
-    ("ssm", &[ServiceSetting], Accepted, "GetServiceSetting ResetServiceSetting UpdateServiceSetting"),
-    ("sts", &[All], Accepted, "DecodeAuthorizationMessage GetAccessKeyInfo"),
-    ("sts", &[FederatedUser], Rejected, "GetFederationToken"),
-    ("sts", &[Role], Rejected, "AssumeRole AssumeRoleWithWebIdentity SetSourceIdentity"),
-    ("sts", &[Role, FederatedUser], Rejected, "TagSession"),
-    ("tag", &[All], Accepted, "GetResources"),
+    ("secretsmanager", &[Secret], Accepted, Harmless, "DestroySecretVersion"),
+    ("secretsmanager", &[Secret, All], Accepted, Harmless, "ValidateResourcePolicy"),
+    ("secretsmanager", &[Secret, All], Accepted, Lasting, "PutResourcePolicy"),
+    ("SNS", &[All], Accepted, Harmless, "ListSubscriptions ListTopics"),
+    ("SNS", &[Topic], Accepted, Harmless, "\
+        DeleteTopic GetSubscriptionAttributes GetTopicAttributes ListSubscriptionsByTopic ListTagsForResource \
+        Unsubscribe"),
+    ("SNS", &[Topic], Accepted, Lasting, "\
+        AddPermission ConfirmSubscription CreateTopic RemovePermission SetSubscriptionAttributes SetTopicAttributes \
+        Subscribe TagResource UntagResource"),
+    ("SNS", &[Topic, All], Accepted, Harmless, "Publish"),
+    ("ssm", &[All], Accepted, Harmless, "DescribeParameters"),
+    ("ssm", &[Parameter], Accepted, Harmless, "\
+        DeleteParameter DeleteParameters GetParameterHistory GetParametersByPath GetResourcePolicies \
+        LabelParameterVersion ListTagsForResource PutParameter UnlabelParameterVersion"),
+    ("ssm", &[Parameter], Accepted, Lasting, "\
+        AddTagsToResource DeleteResourcePolicy PutResourcePolicy RemoveTagsFromResource"),
+    ("ssm", &[Parameter, All], Accepted, Harmless, "GetParameter GetParameters"),
+    ("ssm", &[ServiceSetting], Accepted, Harmless, "GetServiceSetting ResetServiceSetting UpdateServiceSetting"),
+    ("sts", &[All], Accepted, Harmless, "DecodeAuthorizationMessage GetAccessKeyInfo"),
+    ("sts", &[FederatedUser], Rejected, Harmless, "GetFederationToken"),
+    ("sts", &[Role], Rejected, Harmless, "AssumeRole AssumeRoleWithWebIdentity SetSourceIdentity"),
+    ("sts", &[Role, FederatedUser], Rejected, Harmless, "TagSession"),
+    ("tag", &[All], Accepted, Harmless, "GetResources"),
 ];
 
 /// The types of resources of an action such as `kms:Encrypt`. Empty for an unknown action.
@@ -217,12 +263,27 @@ pub fn known_action(action: &str) -> Option<&'static str> {
 
 /// The rights of bearer tokens to an operation. `service` is the name in signatures. `None` if the table lacks the operation.
 pub fn token_rights(service: &str, operation: &str) -> Option<Tokens> {
-    static BY_OPERATION: LazyLock<HashMap<(&str, &str), Tokens, FixedState>> = LazyLock::new(|| {
-        let actions = ACTIONS.iter().map(|&(service, _, tokens, names)| (service, tokens, names));
+    find(service, operation).map(|declared| declared.tokens)
+}
+
+/// What an operation leaves behind. The arguments are those of [`token_rights`].
+pub fn aftermath(service: &str, operation: &str) -> Option<Aftermath> {
+    find(service, operation).map(|declared| declared.aftermath)
+}
+
+#[derive(Clone, Copy)]
+struct Declared {
+    tokens: Tokens,
+    aftermath: Aftermath,
+}
+
+fn find(service: &str, operation: &str) -> Option<Declared> {
+    static BY_OPERATION: LazyLock<HashMap<(&str, &str), Declared, FixedState>> = LazyLock::new(|| {
+        let actions = ACTIONS.iter().map(|&(service, _, tokens, aftermath, names)| (service, tokens, aftermath, names));
         let mut by_operation = HashMap::default();
-        for (service, tokens, names) in actions.chain(OTHER_OPERATIONS.iter().copied()) {
+        for (service, tokens, aftermath, names) in actions.chain(OTHER_OPERATIONS.iter().copied()) {
             for name in names.split_whitespace() {
-                by_operation.insert((service, name), tokens);
+                by_operation.insert((service, name), Declared { tokens, aftermath });
             }
         }
         by_operation
@@ -240,7 +301,7 @@ pub fn token_rights(service: &str, operation: &str) -> Option<Tokens> {
 
 /// Each action, such as `kms:Encrypt`, with its types of resources.
 pub(crate) fn rows() -> impl Iterator<Item = (String, &'static [ResourceType])> {
-    ACTIONS.iter().flat_map(|&(service, types, _, actions)| {
+    ACTIONS.iter().flat_map(|&(service, types, _, _, actions)| {
         actions.split_whitespace().map(move |action| (format!("{service}:{action}"), types))
     })
 }
@@ -253,6 +314,19 @@ mod tests {
     fn each_action_has_one_row() {
         for (action, types) in rows() {
             assert_eq!(resource_types(&action), types, "{action}");
+        }
+    }
+
+    #[test]
+    fn no_change_of_a_policy_or_a_tag_is_harmless() {
+        for (action, _) in rows() {
+            let (service, name) = action.split_once(':').expect("an action has a service");
+            let changes_guard = ["Attach", "Detach", "Tag", "Untag"].iter().any(|verb| name.starts_with(verb))
+                || (name.starts_with("Put") && name.ends_with("Policy"));
+            // The tags of a session end with it.
+            if changes_guard && service != "sts" {
+                assert_eq!(aftermath(service, name), Some(Lasting), "{action}");
+            }
         }
     }
 

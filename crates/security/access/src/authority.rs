@@ -276,6 +276,11 @@ pub trait Policies: Send + Sync + 'static {
     /// True if the decision can depend on the tags or aliases of the resource.
     fn depend_on_resource(&self, question: &Question<'_>, rights: &Rights) -> bool;
 
+    /// True if a policy explicitly denies the request.
+    fn denies(&self, _question: &Question<'_>, _rights: &Rights) -> bool {
+        false
+    }
+
     /// Explains a denial. Evaluates the policies again.
     fn report(&self, _question: &Question<'_>, _rights: &Rights) -> Option<DenialReport> {
         None
@@ -308,7 +313,7 @@ impl Authority {
     pub fn denies(&self, view: &dyn View, question: &Question<'_>) -> bool {
         question.assert_resource_type();
         let Some(rights) = self.directory.rights(view, question.caller) else { return false };
-        self.policies.report(question, &rights).is_some_and(|report| report.is_explicit)
+        self.policies.denies(question, &rights)
     }
 
     fn decide(&self, view: &dyn View, question: &Question<'_>) -> Result<Arc<Rights>, Denied> {

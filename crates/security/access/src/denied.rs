@@ -75,6 +75,17 @@ impl Denied {
         self
     }
 
+    /// The same denial with the cause for which no Allow applies. An explicit Deny keeps AWS's words.
+    #[must_use]
+    pub fn caused_by(mut self, cause: &str) -> Self {
+        if let Denied::Policy { because, .. } = &mut self
+            && because.starts_with("because no ")
+        {
+            *because = format!("because {cause}");
+        }
+        self
+    }
+
     /// The same denial with another name of the resource.
     #[must_use]
     pub fn about(mut self, named: &str) -> Self {

@@ -17,6 +17,10 @@ impl Policies for Evaluator {
         decided.unwrap_or(UNPARSABLE_POLICY_DENIAL)
     }
 
+    fn denies(&self, question: &Question<'_>, rights: &Rights) -> bool {
+        matches!(self.decide(question, rights), Decision::Denied(Denial::Explicit(_)))
+    }
+
     fn report(&self, question: &Question<'_>, rights: &Rights) -> Option<DenialReport> {
         // Maps each condition key that the evaluation looks up to whether the request has it.
         let looked_up = RefCell::new(BTreeMap::new());

@@ -39,7 +39,7 @@ pub mod tag;
 mod vpc_endpoint;
 mod web_token;
 
-pub use actions::{Tokens, known_action, resource_types, token_rights};
+pub use actions::{Aftermath, Tokens, aftermath, known_action, resource_types, token_rights};
 pub use authority::{
     Authority, Directory, IssueError, IssuedSession, Permit, Policies, Question, Resource, ResourcePolicy, Rights,
     ServiceSession, TagLookup, credential_stands,

@@ -1,10 +1,7 @@
 //! Finds the accounts and Regions that depend on an account's authorities.
 
 use crate::authority_arn::AuthorityArn;
-use crate::sharing;
 use crate::tables::{self, AuthorityRecord};
-use access::policy::PolicyKind;
-use access::review::{Check, Target};
 use operation::dependents::Dependents;
 use pki::Certificate;
 use proto::acmpca::v1::CertificateAuthorityStatus as Status;
@@ -25,7 +22,7 @@ impl Issuers {
     }
 }
 
-/// Adds those that may issue with the owner's authorities, replicate them, trust them, or have an authority below one.
+/// Adds those that the policies of the owner's authorities name, and those that replicate them, trust them, or have an authority below one.
 pub fn add_dependents(dependents: &mut Dependents<'_>) -> Issuers {
     let view = dependents.view;
     let mut issuers = Issuers(Vec::new());
@@ -49,23 +46,13 @@ pub fn add_dependents(dependents: &mut Dependents<'_>) -> Issuers {
 }
 
 fn add_users_and_regions(dependents: &mut Dependents<'_>, record: &AuthorityRecord) {
-    let view = dependents.view;
     let name = AuthorityArn::new(&dependents.region, &dependents.owner, &record.authority_id);
     let replicas = record.replicas.iter().filter(|replica| !replica.is(Status::Deleted));
     let primary_region = record.origin.as_ref().map(|origin| &origin.primary_region);
     for region in replicas.map(|replica| &replica.region).chain(primary_region) {
         dependents.add_region(region, &name.arn);
     }
-
-    let mut check = Check::new("acm-pca:IssueCertificate", &name.arn, &record.tags);
-    if !record.policy.is_empty() {
-        check.set_policy(PolicyKind::Resource, &record.policy, &record.policy_as_given);
-    }
-    if let Some(shared) = sharing::policy(view, &name) {
-        let with_arns = sharing::resource(&name.account, &name.id).policy(view, |principal| principal.arn.to_string());
-        check.set_shared(PolicyKind::Resource, &shared, &with_arns.unwrap_or_default());
-    }
-    dependents.add_users(&Target::new(name.arn, vec![check]));
+    dependents.add_stored_policy(&name.arn, &record.policy, &record.policy_as_given);
 }
 
 fn add_trust_anchors(dependents: &mut Dependents<'_>) {

@@ -9,6 +9,7 @@ mod bus_policy;
 mod call_events;
 mod copy_limit;
 mod delivery;
+mod dependents;
 mod error;
 mod forwarding;
 mod json_path;
@@ -28,6 +29,7 @@ mod targets;
 #[cfg(test)]
 mod tests;
 
+pub use dependents::add_dependents;
 pub use policy_reset::reset_policy;
 pub use service::EventBridge;
 pub use targets::{Message, Targets};

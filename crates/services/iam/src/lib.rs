@@ -69,7 +69,7 @@ pub use operator::report_access_keys::ReportedAccessKey;
 pub use permission_rules::permits_more;
 pub use service::Iam;
 pub use tables::CredentialStatus;
-pub use tables::state::{MirrorAccountCommand, ResumeAccountCommand, SuspendAccountCommand};
+pub use tables::state::{MirrorAccountCommand, ResumeAccountCommand, RevokeSessionsCommand, SuspendAccountCommand};
 pub use unique_id::AccessKeyId;
 
 use operation::{Handlers, Jobs, Operations, SealedRecords, Service};

@@ -9,8 +9,8 @@ use crate::policy_source::entity_name;
 use crate::{Iam, IamError};
 use access::organization::{Organizations, Parties};
 use access::policy::{
-    Decision, Denial, Effect, Keys, Layer, Policies, Policy, PolicyKind, Position, Principal, PrincipalKind, Request,
-    StatementResult, explain,
+    BYPASSES_DENY, Decision, Denial, Effect, Keys, Layer, Policies, Policy, PolicyKind, Position, Principal,
+    PrincipalKind, Request, StatementResult, explain, is_read_denied, reads_parameters,
 };
 use operation::{Call, page};
 use proto::iam::v1::{
@@ -18,7 +18,7 @@ use proto::iam::v1::{
     PolicyEvaluationDecisionType, PolicySourceType, ResourceSpecificResult, SimulateCustomPolicyRequest,
 };
 use state_machine::{AccountId, Arn};
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::fmt;
 use std::mem::take;
@@ -233,11 +233,16 @@ struct SimulatedKeys<'a> {
     parties: Parties<'a>,
     /// Keys that a policy looked up, and that neither the request nor the principal has.
     missing: RefCell<BTreeSet<String>>,
+    /// The default of [`BYPASSES_DENY`].
+    bypasses_deny: Cell<bool>,
 }
 
 impl Keys for SimulatedKeys<'_> {
     /// The engine gets here only for a key that `replaced` has no value for. It is missing, unless it is about an organization.
     fn get(&self, key: &str) -> Option<Vec<String>> {
+        if key == BYPASSES_DENY {
+            return access::one(self.bypasses_deny.get());
+        }
         let values = self.simulation.simulated.organizations.condition(self.parties, key);
         if values.is_none() {
             self.missing.borrow_mut().insert(key.to_owned());
@@ -328,7 +333,8 @@ impl<'a> Simulation<'a> {
         let resource_account = account.unwrap_or(&self.owner);
         let principal = self.simulated.actor.principal();
         let parties = Parties { principal: Some(principal.account), resource: Some(resource_account), source: None };
-        let keys = SimulatedKeys { simulation: self, parties, missing: RefCell::default() };
+        let keys =
+            SimulatedKeys { simulation: self, parties, missing: RefCell::default(), bypasses_deny: Cell::new(false) };
         let request = Request { principal: &principal, action, resource, resource_account, keys: &keys };
         let policies = Policies {
             identity: &self.identity,
@@ -338,6 +344,9 @@ impl<'a> Simulation<'a> {
             ..Policies::default()
         };
 
+        if reads_parameters(action) && self.shown_keys.contains(BYPASSES_DENY) {
+            keys.bypasses_deny.set(is_read_denied(&request, &policies));
+        }
         let explanation = explain(&request, &policies);
         let (decision, effect) = match explanation.decision {
             Decision::Allowed => (PolicyEvaluationDecisionType::Allowed, Some(Effect::Allow)),

@@ -8,6 +8,7 @@ use crate::{Iam, IamError};
 use access::policy::{Policy, PolicyKind};
 use access::review::{Check, Identity};
 use access::{CallerKind, Rights};
+use operation::dependents::Dependents;
 use operation::{Call, Conditions, ResourceArn, ResourceType};
 use prost::Message as _;
 use state_machine::{AccountId, Key, Table, View};
@@ -45,6 +46,18 @@ impl Iam {
             identities.push(identity(arn, Some(trust)));
         }
         identities
+    }
+
+    /// Adds the accounts that the trust policies of the owner's roles name. `home` has the identities.
+    pub fn add_dependents(&self, home: &dyn View, dependents: &mut Dependents<'_>) {
+        let account = dependents.owner.clone();
+        for (_, row) in rows(home, Key::of(Table::IamRoles, &account), Vec::new()) {
+            let role = RoleRecord::decode(row.as_slice()).expect("a row of roles is a role");
+            let arn =
+                tables::entity_arn(&self.identities.partition, &account, ResourceType::Role, &role.path, &role.name);
+            let as_given = Some(&role.trust_policy_as_given).filter(|text| !text.is_empty());
+            dependents.add_policy(&arn, PolicyKind::Trust, as_given.unwrap_or(&role.trust_policy));
+        }
     }
 
     /// The caller's own user or role. `None` for other callers, and for a session whose policies keep it from some of the role's rights.

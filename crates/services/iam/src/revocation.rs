@@ -22,6 +22,9 @@ use state_machine::{
 /// The name of the row with the account's last revocation number. It is never deleted.
 const LAST: &str = "last";
 
+/// The name of the row that revokes all sessions of the account.
+const ALL: &str = "all";
+
 /// The name of a person's row. An IAM user's row has the user's unique id as `name`.
 pub(crate) fn of_person(name: &str) -> String {
     format!("person/{}", name.to_lowercase())
@@ -53,7 +56,8 @@ pub(crate) fn last(view: &dyn View, account: &AccountId) -> u64 {
 /// True if the person has signed out of this sign-in, or it was revoked.
 pub(crate) fn has_ended(view: &dyn View, sign_in: &SignIn, person: &str) -> bool {
     let aliases = sign_in.terms.iter().flat_map(|terms| &terms.aliases).map(String::as_str);
-    let mut rows = aliases.chain([person]).filter_map(|name| record(view, &sign_in.account, &of_person(name)));
+    let subjects = aliases.chain([person]).map(of_person).chain([ALL.to_owned()]);
+    let mut rows = subjects.filter_map(|subject| record(view, &sign_in.account, &subject));
     rows.any(|row| row.number > sign_in.seen || row.ended_sign_ins.contains(&sign_in.id))
 }
 
@@ -140,8 +144,9 @@ impl Identities {
     /// True if the sessions of this user or web identity were revoked after the chain began.
     pub(crate) fn is_origin_revoked(&self, view: &dyn View, origin: &Origin) -> bool {
         let Ok(account) = origin.account.parse::<AccountId>() else { return false };
+        let has_revoked = |subject: &str| record(view, &account, subject).is_some_and(|row| row.number > origin.seen);
         self.last_revocation(view, &account) > origin.seen
-            && record(view, &account, &of_person(origin.name())).is_some_and(|row| row.number > origin.seen)
+            && (has_revoked(&of_person(origin.name())) || has_revoked(ALL))
     }
 
     fn is_sign_in_revoked(&self, view: &dyn View, sign_in: &SignIn, person: &str) -> bool {
@@ -167,7 +172,7 @@ impl Identities {
         self.has_revoked_since(view, &account, ancestor.seen, &ancestor.role_id, names)
     }
 
-    /// True if the role or the person has a revocation with a number above `seen`.
+    /// True if the account, the role or the person has a revocation with a number above `seen`.
     fn has_revoked_since(
         &self,
         view: &dyn View,
@@ -179,13 +184,20 @@ impl Identities {
         if self.last_revocation(view, account) <= seen {
             return false;
         }
-        let subjects = names.iter().flatten().copied().map(of_person).chain([of_role(role_id)]);
+        let subjects = names.iter().flatten().copied().map(of_person).chain([of_role(role_id), ALL.to_owned()]);
         subjects.filter_map(|subject| record(view, account, &subject)).any(|row| row.number > seen)
     }
 
     /// As [`last`], but cached.
     fn last_revocation(&self, view: &dyn View, account: &AccountId) -> u64 {
         self.last_revocations.find(view, account.as_str(), || Some(last(view, account))).map_or(0, |last| *last)
+    }
+}
+
+impl RevokeSessionsCommand {
+    /// Ends all sessions of an account. Nodes ignore it below [`feature_level::ACCOUNT_REVOCATIONS`].
+    pub fn of_account(account: &AccountId) -> Self {
+        Self { account: account.to_string(), subject: ALL.to_owned(), sign_in: None }
     }
 }
 
@@ -203,6 +215,8 @@ impl Command for RevokeSessionsCommand {
         let mut writes = Writes::new();
         let mut row = match record(view, &account, &self.subject) {
             Some(row) => row,
+            // Whoever has filled the table must not keep the operator out.
+            None if self.subject == ALL => RevocationRecord::default(),
             None => {
                 make_room(view, &mut writes, &account, at)?;
                 RevocationRecord::default()

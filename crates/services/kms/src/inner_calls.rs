@@ -3,11 +3,13 @@
 //! `call` is `Call::through(service, step)` of the outer call, so it is authorized with `kms:ViaService`. As in AWS,
 //! each use is recorded as a separate event with `invokedBy`.
 
+use crate::encryption::Encryption;
 use crate::key_name::KeyName;
 use crate::operations::{decrypt, encrypt, generate_data_key};
+use crate::symmetric::Context;
 use crate::{Kms, KmsError, managed_key};
 use audit_record::{Event, Record};
-use operation::{Call, Fault, Permit};
+use operation::{Call, Conditions, Fault, Permit};
 use proto::kms::v1::{
     DecryptRequest, DecryptResponse, EncryptRequest, EncryptResponse, GenerateDataKeyRequest, GenerateDataKeyResponse,
 };
@@ -35,6 +37,15 @@ impl Kms {
             managed_key::own_alias(&name, call)
                 .is_none_or(|alias| crate::tables::alias(view, &alias.account, &alias.name).is_some())
         })
+    }
+
+    /// True if the caller has the permission to decrypt with a key, whatever its state. It is no use of the key, and has no record.
+    pub fn may_decrypt(&self, view: &dyn View, call: &Call, key_id: &str, context: &Context) -> bool {
+        let (Ok(name), Ok(encryption)) = (KeyName::parse(key_id, call), Encryption::parse(None, context)) else {
+            return false;
+        };
+        let conditions = |key: &str| encryption.condition(key);
+        self.checked_key(view, call, encryption.action("kms:Decrypt"), &name, Conditions::of(&conditions)).is_ok()
     }
 
     /// Encrypts as the operation Encrypt does, in the caller's view.
@@ -122,7 +133,6 @@ mod tests {
     use crate::tests::{TestKms, context};
     use expect_test::expect;
     use futures::executor::block_on;
-    use operation::Conditions;
 
     fn request(key_id: &str) -> EncryptRequest {
         EncryptRequest {

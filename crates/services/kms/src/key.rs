@@ -308,6 +308,38 @@ impl Kms {
         Ok(key)
     }
 
+    /// The permission to create a key with these tags. `tag` looks up those that policies see on the new key.
+    ///
+    /// By AWS's guide, TagResource on `key/*` suffices. So does one on `*`, unless it is denied there.
+    /// <https://docs.aws.amazon.com/kms/latest/developerguide/tag-permissions.html>
+    pub(crate) fn permit_new_key(
+        &self,
+        view: &dyn View,
+        call: &Call,
+        tag: &access::TagLookup<'_>,
+        tags: &[access::Tag],
+        conditions: Conditions<'_>,
+    ) -> Result<Permit, Denied> {
+        const ADD_TAGS: &str = "kms:TagResource";
+        let lookup = |key: &str| conditions.get(key).or_else(|| tag::condition(tags, key));
+        let conditions = Conditions::of(&lookup);
+        let [any, any_key] = ["*", "key/*"].map(|pattern| call.all_resources("kms", pattern));
+        let [any, any_key] = [&any, &any_key].map(|arn| Resource { tag, ..Resource::untagged(arn) });
+
+        let creation = self.host.permit(view, call, "kms:CreateKey", any, conditions)?;
+        if tags.is_empty() {
+            return Ok(creation);
+        }
+
+        let tagging = self.host.permit(view, call, ADD_TAGS, any, conditions).or_else(|denied| {
+            if self.host.denies(view, call, ADD_TAGS, any, conditions) {
+                return Err(denied);
+            }
+            self.host.permit(view, call, ADD_TAGS, any_key, conditions).map_err(|_| denied)
+        });
+        Ok(creation.and(tagging?))
+    }
+
     /// Rejects a caller who may not do `action`, which names no key, such as `kms:ListKeys`.
     pub(crate) fn check_any(&self, view: &dyn View, call: &Call, action: &'static str) -> Result<(), KmsError> {
         let any_key = call.all_resources("kms", "*");

@@ -57,6 +57,15 @@ pub(crate) fn text<'a>(key: &'a Key, region: &Region) -> Cow<'a, str> {
     [before, root().as_str(), after].concat().into()
 }
 
+/// A stored policy of the key, with the ARNs that its users and roles had in place of their unique ids.
+pub(crate) fn with_arns(key: &Key, stored: &str) -> String {
+    let mut text = stored.to_owned();
+    for principal in key.record.policy_principals.iter().filter(|principal| !principal.arn.is_empty()) {
+        text = text.replace(&format!("\"{}\"", principal.id), &format!("\"{}\"", principal.arn));
+    }
+    text
+}
+
 /// The error for a document that is not a valid key policy.
 fn malformed(error: Malformed) -> KmsError {
     const NO_PRINCIPAL: &str = "Policy contains a statement with no principal.";

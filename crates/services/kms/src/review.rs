@@ -14,7 +14,7 @@ use state_machine::{View, scan_all};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The actions that reveal a plaintext or act in the key's name.
-pub(crate) const SECRET_USES: [&str; 6] =
+const SECRET_USES: [&str; 6] =
     ["kms:Decrypt", "kms:ReEncryptFrom", "kms:Sign", "kms:GenerateMac", "kms:DeriveSharedSecret", "kms:Decapsulate"];
 
 /// The condition keys that depend on the key alone.
@@ -91,13 +91,7 @@ impl Kms {
     }
 
     /// `context` is `None` if the caller chooses it.
-    pub(crate) fn review_use(
-        view: &dyn View,
-        call: &Call,
-        key: &Key,
-        action: &'static str,
-        context: Option<&Context>,
-    ) -> Check {
+    fn review_use(view: &dyn View, call: &Call, key: &Key, action: &'static str, context: Option<&Context>) -> Check {
         let key_id = &key.record.key_id;
         let mut check = Check::new(action, &key.arn, &key.record.tags);
         check.is_private = !key.record.managed_by.is_empty();

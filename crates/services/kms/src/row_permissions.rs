@@ -21,11 +21,7 @@ pub fn of_key(view: &dyn View, account: &AccountId, (_, value): &Row) -> Vec<Per
     let stored = key_policy::text(&key, &region);
     let stored = Policy::without_incomplete_statements(&stored).unwrap_or_else(|| stored.into_owned());
 
-    // The stored policy names users and roles by their unique ids, but PutKeyPolicy needs their ARNs.
-    let mut with_arns = stored.clone();
-    for principal in key.record.policy_principals.iter().filter(|principal| !principal.arn.is_empty()) {
-        with_arns = with_arns.replace(&format!("\"{}\"", principal.id), &format!("\"{}\"", principal.arn));
-    }
+    let with_arns = key_policy::with_arns(&key, &stored);
 
     let policy = Permission::policy(format!("policy of key {id}"), &stored);
     let mut permissions = vec![policy.put_by("kms:PutKeyPolicy", &[("KeyId", id), ("Policy", &with_arns)])];

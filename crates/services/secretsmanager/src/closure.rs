@@ -8,7 +8,7 @@ use kms::closure::CustomerKeys;
 use operation::dependents::Dependents;
 use state_machine::{AccountId, Arn, Timestamp, View, Writes, get_message};
 
-/// Adds those that replicate the owner's secrets, and the accounts that have a version under one of its `keys`.
+/// Adds those that the policies of the owner's secrets name, those that replicate them, and the accounts that have a version under one of its `keys`.
 pub fn add_dependents(dependents: &mut Dependents<'_>, keys: &CustomerKeys) {
     let view = dependents.view;
     for (account, record) in tables::all_secrets(view) {
@@ -37,6 +37,8 @@ pub fn erase_row(view: &dyn View, writes: &mut Writes, at: Timestamp, account: &
 
 fn add_counterparts(dependents: &mut Dependents<'_>, record: &SecretRecord) {
     let arn = arn_of_record(&dependents.region, &dependents.owner, record);
+    dependents.add_stored_policy(&arn, &record.policy, &record.policy_as_given);
+
     let replica_regions = record.replicas().iter().map(|replica| replica.region.as_str());
     for region in replica_regions.chain(record.primary_region()) {
         dependents.add_region(region, &arn);

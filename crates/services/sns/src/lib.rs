@@ -5,6 +5,7 @@
 
 mod attributes;
 mod delivery;
+mod dependents;
 mod endpoints;
 mod error;
 mod filter;
@@ -25,6 +26,7 @@ mod tags;
 mod tests;
 mod topic;
 
+pub use dependents::add_dependents;
 pub use endpoints::{Endpoints, Outgoing};
 pub use links::{Action, Link};
 pub use policy_reset::reset_policy;

@@ -1,18 +1,16 @@
 //! Finds the accounts that would lose parameters with another account.
 
 use crate::parameter_name::arn_of;
-use crate::review::{READS, add_attributes, ciphertext};
+use crate::review::ciphertext;
 use crate::tables::{self, ParameterRecord, VersionRecord};
-use access::review::{Check, Target};
 use kms::closure::CustomerKeys;
-use operation::Call;
 use operation::dependents::Dependents;
 use prost::Message as _;
 use state_machine::{AccountId, Key, KeyReader, Table, View, scan_lazily};
 
-/// Adds the accounts with which the owner shares parameters, and those that have a version under one of its `keys`.
+/// Adds the accounts that the policies of the owner's parameters name, and those that have a version under one of its `keys`.
 pub fn add_dependents(dependents: &mut Dependents<'_>, keys: &CustomerKeys) {
-    add_receivers(dependents);
+    add_policies(dependents);
     if keys.is_empty() {
         return;
     }
@@ -32,15 +30,11 @@ pub fn add_dependents(dependents: &mut Dependents<'_>, keys: &CustomerKeys) {
     }
 }
 
-fn add_receivers(dependents: &mut Dependents<'_>) {
-    let view = dependents.view;
-    let call = Call::by_service("ssm", &dependents.region, dependents.owner.clone(), view.applied_at());
-    for (owner, parameter) in parameters(view, tables::parameter_rows(&dependents.owner)) {
-        let arn = arn_of(&dependents.region, &owner, &parameter.name);
-        let mut reads: Vec<Check> = READS.iter().map(|action| Check::new(action, &arn, &[])).collect();
-        add_attributes(view, &call, &parameter, &mut reads);
-        if reads.iter().any(|read| !read.names.is_empty()) {
-            dependents.add_users(&Target::new(arn, reads));
+fn add_policies(dependents: &mut Dependents<'_>) {
+    for (owner, parameter) in parameters(dependents.view, tables::parameter_rows(&dependents.owner)) {
+        if let Some(policy) = &parameter.policy {
+            let arn = arn_of(&dependents.region, &owner, &parameter.name);
+            dependents.add_stored_policy(&arn, &policy.text, &policy.as_given);
         }
     }
 }

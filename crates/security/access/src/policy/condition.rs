@@ -11,6 +11,7 @@ use super::pattern::{MatchResult, Pattern, Syntax};
 use super::request::Context;
 use super::statement::Effect;
 use super::unknown::Unknown;
+use state_machine::AccountId;
 
 /// A condition.
 #[derive(Debug, Clone, PartialEq)]
@@ -21,7 +22,14 @@ pub(super) struct Condition {
     /// In AWS's spelling.
     pub(super) key: String,
     values: Values,
+    /// True if it compares [`PARAMETER_POLICIES`] with `true` or `false`.
+    tests_presence: bool,
 }
+
+/// AWS's guide compares this key with `true`, although its value is the JSON of a parameter's policies. Both forms work here.
+///
+/// <https://docs.aws.amazon.com/systems-manager/latest/userguide/parameter-store-policy-conditions.html>
+const PARAMETER_POLICIES: &str = "ssm:Policies";
 
 /// The values of a policy, ready to compare.
 #[derive(Debug, Clone, PartialEq)]
@@ -55,11 +63,14 @@ impl Condition {
                 if !key.contains(':') {
                     return Err(Malformed::NoVendor);
                 }
-                let values = scalars(json)
-                    .and_then(|texts| Values::parse(operator.comparison, &texts, variables))
-                    .ok_or_else(|| Malformed::Syntax(format!("{name} cannot compare {key} with this value")))?;
+                let mismatch = || Malformed::Syntax(format!("{name} cannot compare {key} with this value"));
+                let texts = scalars(json).ok_or_else(mismatch)?;
+                let values = Values::parse(operator.comparison, &texts, variables).ok_or_else(mismatch)?;
+
                 let key = keys::spelling(&key).into_owned();
-                conditions.push(Self { name: name.clone(), operator, key, values });
+                let is_truth = |text: &String| text.eq_ignore_ascii_case("true") || text.eq_ignore_ascii_case("false");
+                let tests_presence = key == PARAMETER_POLICIES && texts.iter().all(is_truth);
+                conditions.push(Self { name: name.clone(), operator, key, values, tests_presence });
             }
         }
         Ok(conditions)
@@ -84,7 +95,11 @@ impl Condition {
         if self.operator.comparison == Comparison::Null {
             return self.values.contains(&TypedValue::Bool(values.is_none()));
         }
-        let Some(values) = values else { return self.operator.holds_without_key(effect) };
+        let Some(mut values) = values else { return self.operator.holds_without_key(effect) };
+        // The policy simulator can give the key the value `false`.
+        if self.tests_presence && values != ["false"] {
+            values = vec!["true".to_owned()];
+        }
 
         let bytes: usize = values.iter().map(String::len).sum();
         if !context.budget.take(bytes + values.len() * self.values.len()) {
@@ -153,6 +168,27 @@ impl Condition {
 }
 
 impl Condition {
+    /// The accounts of which a request must have one, if every value plainly is an account or an ARN in one.
+    pub(super) fn required_accounts(&self) -> Option<Vec<String>> {
+        let Operator { set, negated, if_exists, .. } = self.operator;
+        if negated || if_exists || set == Some(Set::All) {
+            return None;
+        }
+
+        let account = |text: &str| text.parse::<AccountId>().is_ok().then(|| text.to_owned());
+        let whole = |pattern: &Pattern| account(pattern.fixed_prefix()).filter(|_| pattern.is_fixed());
+        // In a string, a wildcard matches colons too. So the account must come before the first one.
+        let in_string = |pattern: &Pattern| {
+            let parts: Vec<&str> = pattern.fixed_prefix().splitn(ARN_PARTS, ':').collect();
+            if parts.len() == ARN_PARTS { account(parts[ACCOUNT_PART]) } else { whole(pattern) }
+        };
+        match &self.values {
+            Values::Texts(patterns) => patterns.iter().map(in_string).collect(),
+            Values::Arns(arns) => arns.iter().map(|arn| whole(arn.patterns().get(ACCOUNT_PART)?)).collect(),
+            Values::Typed(_) => None,
+        }
+    }
+
     /// True if it restricts `key` to certain strings. A string with wildcards only does not restrict it.
     pub(super) fn limits(&self, key: &str) -> bool {
         let Operator { set, negated, if_exists, .. } = self.operator;

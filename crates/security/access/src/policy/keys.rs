@@ -150,6 +150,7 @@ const KEYS: &[(&str, Availability)] = &[
     ("kms:WrappingAlgorithm", Supplied),
     ("kms:WrappingKeySpec", Supplied),
     ("lockstep:AuthType", Supplied),
+    ("lockstep:BypassesDeny", Supplied),
     ("ram:AllowsExternalPrincipals", Supplied),
     ("ram:PermissionArn", Supplied),
     ("ram:PermissionResourceType", Supplied),
@@ -232,7 +233,7 @@ fn is_prefix(name: &str) -> bool {
 /// True if a document may use attributes of resources that can change, in a condition or in a variable. Any `\u`
 /// escape counts, because it could hide such a name from this text search.
 pub(super) fn mentions_resource_attributes(text: &str) -> bool {
-    const ATTRIBUTES: [&str; 8] = [
+    const ATTRIBUTES: [&str; 9] = [
         ":kmskeyarn", // the target of an alias
         ":resource/",
         ":secretprimaryregion",
@@ -240,6 +241,7 @@ pub(super) fn mentions_resource_attributes(text: &str) -> bool {
         "kms:multiregionkeytype",
         "kms:resourcealiases",
         "kms:trailingdayswithoutkeyusage",
+        "lockstep:bypassesdeny", // the key of a parameter
         "resourcetag/",
     ];
     let text = text.to_ascii_lowercase();

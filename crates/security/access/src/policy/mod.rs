@@ -8,6 +8,7 @@
 //! <https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_evaluation-logic.html>
 
 mod action;
+mod bypass;
 mod condition;
 mod decision;
 mod document;
@@ -19,6 +20,7 @@ mod keys;
 mod known_actions;
 mod malformed;
 mod operator;
+mod outsiders;
 mod pattern;
 mod possible;
 mod principal;
@@ -31,6 +33,7 @@ mod shared_providers;
 mod statement;
 mod unknown;
 
+pub use bypass::{BINDING_READS, BYPASSES_DENY, is_read_denied, reads_parameters};
 pub use decision::{Decision, Denial, Layer, Policies, Position, decide};
 pub use document::{Policy, PolicyKind};
 pub use explanation::{Explanation, StatementResult, explain};

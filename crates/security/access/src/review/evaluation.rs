@@ -1,11 +1,14 @@
 //! Evaluates the authorizations of a review for one caller, and words the reasons and conditions.
 
 use super::actor::{ALLOW_ALL, Actor};
+use super::bypass::Bypass;
 use super::{Check, Target};
 use crate::organization::Parties;
-use crate::policy::{self, Decision, Denial, Effect, Influence, Keys, Layer, Policies, Request, withheld};
+use crate::policy::{
+    self, BYPASSES_DENY, Decision, Denial, Effect, Influence, Keys, Layer, Policies, Request, withheld,
+};
 use crate::{CallerKind, ResourceArn, one, tag};
-use std::cell::RefCell;
+use std::cell::{OnceCell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// How a caller gets access.
@@ -94,18 +97,45 @@ impl Check {
 
     /// The Denies that can apply to its action on `resource`.
     pub(super) fn denies<'a>(&'a self, actor: &'a Actor, resource: &ResourceArn) -> Vec<Influence<'a>> {
+        self.denies_of(self.action, actor, resource)
+    }
+
+    /// As [`Self::denies`], for another action.
+    pub(super) fn denies_of<'a>(
+        &'a self,
+        action: &str,
+        actor: &'a Actor,
+        resource: &ResourceArn,
+    ) -> Vec<Influence<'a>> {
+        let mut statements = self.ask(action, actor, resource, policy::influences);
+        statements.retain(|statement| statement.effect == Effect::Deny);
+        statements
+    }
+
+    /// See [`policy::is_read_denied`].
+    pub(super) fn is_read_denied(&self, actor: &Actor) -> bool {
+        self.ask(self.action, actor, &self.arn, policy::is_read_denied)
+    }
+
+    /// Asks about Denies. [`Self::bypass`] is computed from them, so here it is unknown.
+    fn ask<'a, T>(
+        &'a self,
+        action: &str,
+        actor: &'a Actor,
+        resource: &ResourceArn,
+        question: impl FnOnce(&Request<'_>, &Policies<'a>) -> T,
+    ) -> T {
         let policies = self.policies(actor, None);
-        let keys = KnownKeys { check: self, actor, policies, matters: RefCell::default() };
+        let bypass = Bypass::Depends(BTreeSet::new()).into();
+        let keys = KnownKeys { check: self, actor, policies, matters: RefCell::default(), bypass };
         let request = Request {
             principal: &actor.principal(),
-            action: self.action,
+            action,
             resource: resource.as_str(),
             resource_account: self.arn.account(),
             keys: &keys,
         };
-        let mut statements = policy::influences(&request, &policies);
-        statements.retain(|statement| statement.effect == Effect::Deny);
-        statements
+        question(&request, &policies)
     }
 
     /// The policy of one of [`Self::denies`], and what the Deny depends on.
@@ -130,7 +160,7 @@ impl Check {
         }
         let resource_account = self.arn.account();
         let policies = self.policies(actor, grantee);
-        let keys = KnownKeys { check: self, actor, policies, matters: RefCell::default() };
+        let keys = KnownKeys { check: self, actor, policies, matters: RefCell::default(), bypass: OnceCell::new() };
         let request =
             Request { principal: &principal, action, resource: self.arn.as_str(), resource_account, keys: &keys };
         let possible = policy::possible(&request, &policies)?;
@@ -153,6 +183,13 @@ impl Check {
                     route.policies.insert(policy);
                 }
             }
+        }
+        if let Some(Bypass::Depends(causes)) = keys.bypass.get()
+            && route.depends_on.remove(BYPASSES_DENY)
+        {
+            route.depends_on.extend(causes.iter().cloned());
+            let causes = Vec::from_iter(causes.iter().map(String::as_str)).join(", ");
+            route.conditions.insert(format!("no Deny on the parameter applies, which depends on {causes}"));
         }
         if !possible.is_certain && route.conditions.is_empty() {
             route.add_condition("the policies are too complex to evaluate without a request".to_owned());
@@ -223,6 +260,7 @@ struct KnownKeys<'a> {
     policies: Policies<'a>,
     /// Whether the policies distinguish between the values of an open key. Cached, because it takes a search of all of them.
     matters: RefCell<BTreeMap<String, bool>>,
+    bypass: OnceCell<Bypass>,
 }
 
 impl Keys for KnownKeys<'_> {
@@ -233,6 +271,9 @@ impl Keys for KnownKeys<'_> {
         }
         if let Some(name) = crate::authority::resource_tag(&self.check.arn, key) {
             return if self.check.has_any_tags { unknown() } else { tag::values(&self.check.tags, name) };
+        }
+        if key == BYPASSES_DENY {
+            return self.bypass.get_or_init(|| self.check.bypass(self.actor)).values();
         }
         if key == "kms:CallerAccount" && self.check.arn.service() == "kms" {
             return one(&self.actor.account);

@@ -5,6 +5,7 @@
 //! condition and hides no reader.
 
 mod actor;
+mod bypass;
 mod evaluation;
 mod folder;
 mod own;

@@ -3,9 +3,10 @@
 //! The identity already has the policies that it would have after the change. Each call is evaluated as in the search for readers.
 
 use super::actor::{ANY, Actor};
+use super::bypass::Bypass;
 use super::{Check, Identity, Reach, Route, Target, TooLarge};
 use crate::limits::{PLAN_ACCESS_BYTES, PLAN_POLICY_BYTES_PER_EVALUATION, REVIEW_BYTES_MAX, REVIEW_EVALUATIONS_MAX};
-use crate::policy::Influence;
+use crate::policy::{BYPASSES_DENY, Influence};
 use crate::{CallerKind, ResourceArn};
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -69,12 +70,13 @@ enum Credentials {
     Federated,
 }
 
-/// The read of a path. It is the same for all values below the path, so it is evaluated once.
+/// The read of a path. It is the same for many values below the path, so it is evaluated once.
 #[derive(PartialEq, Eq, Hash)]
 struct PathRead {
     path: ResourceArn,
     reach: Reach,
     credentials: Credentials,
+    bypass: Bypass,
 }
 
 /// Plans the scopes of one request, which share the limits on work and text.
@@ -84,6 +86,8 @@ pub struct Planner<'a> {
     /// Those to try for [`Plan::possible`]. Empty if it is not wanted.
     credentials: Vec<Credentials>,
     paths: RefCell<HashMap<PathRead, Option<Route>>>,
+    /// Those of the parameter that is being planned. `None` if no policy of the identity asks for them.
+    bypasses: Option<RefCell<HashMap<Credentials, Bypass>>>,
     /// The cost of one evaluation. The request chooses the policies, so larger ones must cost more.
     weight: usize,
     evaluations: Cell<usize>,
@@ -100,11 +104,14 @@ impl<'a> Planner<'a> {
             (true, true) => vec![Credentials::Own, Credentials::Federated],
         };
         let policy_bytes: usize = identity.rights.policies.iter().map(|policy| policy.text().len()).sum();
+        let policies = identity.rights.policies.iter().chain(&identity.rights.boundary);
+        let names_bypass = policies.flat_map(|policy| policy.context_keys()).any(|key| key == BYPASSES_DENY);
         Self {
             identity,
             actor,
             credentials,
             paths: RefCell::default(),
+            bypasses: names_bypass.then(RefCell::default),
             weight: 1 + policy_bytes / PLAN_POLICY_BYTES_PER_EVALUATION,
             evaluations: Cell::new(0),
             bytes: Cell::new(0),
@@ -129,6 +136,10 @@ impl<'a> Planner<'a> {
 
     fn add(&self, plan: &mut Plan, target: &Target) -> Result<(), TooLarge> {
         self.evaluations.set(self.evaluations.get() + target.cost());
+        if let Some(bypasses) = &self.bypasses {
+            bypasses.borrow_mut().clear();
+        }
+
         for call in target.calls.iter().filter(|call| call.is_main) {
             plan.obstacles.extend(self.obstacle(target, call));
         }
@@ -176,7 +187,8 @@ impl<'a> Planner<'a> {
     /// As in AWS, the read of a path is authorized only on the path, so a Deny on a value below it does not stop it.
     fn bypassed_deny(&self, target: &Target) -> Option<Access> {
         let paths = target.calls.iter().filter(|call| call.reach != Reach::Value);
-        let mut paths = paths.filter(|path| self.route(path, Credentials::Own).is_some()).peekable();
+        let mut paths =
+            paths.filter(|path| self.path_route(path, Credentials::Own, Bypass::Always).is_some()).peekable();
         paths.peek()?;
 
         let by_name = target.calls.iter().find(|call| call.is_main && call.reach == Reach::Value)?;
@@ -231,8 +243,17 @@ impl<'a> Planner<'a> {
         if check.reach == Reach::Value {
             return self.evaluate(check, credentials);
         }
-        let read = PathRead { path: check.arn.clone(), reach: check.reach, credentials };
-        self.paths.borrow_mut().entry(read).or_insert_with(|| self.evaluate(check, credentials)).clone()
+        let Some(bypasses) = &self.bypasses else { return self.path_route(check, credentials, Bypass::Always) };
+
+        let compute = || check.bypass(&self.actors(check, credentials)[0]);
+        let bypass = bypasses.borrow_mut().entry(credentials).or_insert_with(compute).clone();
+        self.path_route(check, credentials, bypass)
+    }
+
+    fn path_route(&self, check: &Check, credentials: Credentials, bypass: Bypass) -> Option<Route> {
+        let read = PathRead { path: check.arn.clone(), reach: check.reach, credentials, bypass: bypass.clone() };
+        let evaluate = || self.evaluate(&Check { assumed_bypass: Some(bypass), ..check.clone() }, credentials);
+        self.paths.borrow_mut().entry(read).or_insert_with(evaluate).clone()
     }
 
     fn evaluate(&self, check: &Check, credentials: Credentials) -> Option<Route> {

@@ -1,5 +1,6 @@
 //! The authorizations that a read or write of a resource needs.
 
+use super::bypass::Bypass;
 use crate::limits::{REVIEW_CHECKED_BYTES_PER_EVALUATION, REVIEW_PARSED_BYTES_PER_EVALUATION};
 use crate::organization::Organizations;
 use crate::policy::{Policy, PolicyKind, ineffective_statements};
@@ -22,6 +23,7 @@ pub struct Target {
 }
 
 /// One authorization, without its caller.
+#[derive(Clone)]
 pub struct Check {
     /// Such as `kms:Decrypt`.
     pub action: &'static str,
@@ -35,6 +37,8 @@ pub struct Check {
     pub is_main: bool,
     /// The values that the call returns.
     pub reach: Reach,
+    /// For the read of a path: the reviewed parameter, with its tags and its policy.
+    pub returned: Option<Arc<Check>>,
     /// The rows that were read to build it. They count against the limit of a review.
     pub rows_read: usize,
     /// Another resource on which the action must not be denied explicitly.
@@ -49,6 +53,7 @@ pub struct Check {
     pub names: BTreeMap<String, String>,
     /// Without them, the condition keys of organizations can have any value.
     pub organizations: Option<Arc<Organizations>>,
+    pub(super) assumed_bypass: Option<Bypass>,
     pub(super) policy: Option<Policy>,
     pub(super) shared: Option<Policy>,
     /// A stored policy that no longer parses allows nothing.
@@ -69,6 +74,7 @@ pub enum Reach {
 }
 
 /// A KMS grant.
+#[derive(Clone)]
 pub struct Grant {
     /// Its id.
     pub id: String,
@@ -135,6 +141,7 @@ impl Check {
             has_any_tags: false,
             is_main: false,
             reach: Reach::Value,
+            returned: None,
             rows_read: 0,
             unless_denied: None,
             is_private: false,
@@ -142,6 +149,7 @@ impl Check {
             grants: BTreeMap::new(),
             names: BTreeMap::new(),
             organizations: None,
+            assumed_bypass: None,
             policy: None,
             shared: None,
             is_unparsable: false,
@@ -156,6 +164,11 @@ impl Check {
     /// States the values that a condition key has in every request. `None` if no request has the key.
     pub fn fix(&mut self, key: &str, values: Option<Vec<String>>) {
         self.facts.insert(key.to_ascii_lowercase(), values);
+    }
+
+    /// Lets a condition key have any value again.
+    pub fn unfix(&mut self, key: &str) {
+        self.facts.remove(&key.to_ascii_lowercase());
     }
 
     /// Sets the resource's policy. `with_arns` has ARNs where `stored` has unique ids. It may be empty if there are none.

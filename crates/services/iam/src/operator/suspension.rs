@@ -1,17 +1,19 @@
 //! Suspends and resumes accounts. The crate `access` rejects the calls of a suspended one, and the due queue parks its work.
 
 use super::kind;
-use crate::{Iam, IamError, MirrorAccountCommand, ResumeAccountCommand, SuspendAccountCommand, tables};
+use crate::{
+    Iam, IamError, MirrorAccountCommand, ResumeAccountCommand, RevokeSessionsCommand, SuspendAccountCommand, tables,
+};
 use state_machine::account::{self, AccountRecord, AccountState};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, feature_level};
 
 impl Iam {
-    /// Rejects a command for an account's record in a copy, except for a suspension that the home cannot take.
+    /// Rejects a command for an account's record in a copy, except for a suspension or revocation that the home cannot take.
     ///
     /// # Errors
     /// [`IamError::ManagedElsewhere`], [`IamError::Propose`].
     pub async fn check_account_change(&self, account: &AccountId, command_kind: u32) -> Result<(), IamError> {
-        if command_kind == kind::SUSPEND_ACCOUNT {
+        if [kind::SUSPEND_ACCOUNT, RevokeSessionsCommand::KIND].contains(&command_kind) {
             self.check_home_or_cut_off(account).await
         } else {
             self.check_home()

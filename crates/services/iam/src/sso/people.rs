@@ -14,6 +14,8 @@ use state_machine::{
 const PERSON_CHARS_MAX: usize = 64;
 /// The number of rows that each sign-in checks for expiry, beginning at its own.
 const ROWS_SWEPT: usize = 8;
+/// A row outlasts its sign-in by the period of a history, which looks up the person's other names in it.
+const HISTORY_MILLIS: u64 = 90 * 24 * 3_600 * 1_000;
 
 /// The name of a person's sessions. `name_claim` is the configured claim, or empty. The fallback is the subject.
 pub(super) fn person(claims: &WebClaims, name_claim: &str) -> Result<String, IamError> {
@@ -97,9 +99,12 @@ impl Command for NotePersonCommand {
         // With hashes as keys, the sweeps spread over the table.
         let person_key = rows.clone().bytes(&crypto::sha256(person.name.as_bytes()));
 
+        let is_remembered = feature_level::of(view) >= feature_level::REMEMBERED_PEOPLE;
+        let kept_millis = if is_remembered { HISTORY_MILLIS } else { 0 };
+
         let mut writes = Writes::new();
         for (key, row) in view.scan(rows.as_bytes(), person_key.as_bytes(), ROWS_SWEPT) {
-            if decode(&row).expires_at < at.as_millis() {
+            if decode(&row).expires_at + kept_millis < at.as_millis() {
                 writes.delete(key);
             }
         }

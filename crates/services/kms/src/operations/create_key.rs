@@ -17,16 +17,13 @@ use crate::tables::{self, KeyOrigin, KeyRecord, KeyState, MultiRegion};
 use crate::{Kms, KmsError, conditions, record_details, tags};
 use access::quota::{self, Quota};
 use crypto::{MULTI_REGION_PREFIX, SealedKeyPair};
-use operation::{Call, Conditions, Permit, Resource, one, tag};
+use operation::{Call, Conditions, Permit, one, tag};
 use proto::Enumeration;
 use proto::kms::v1::{
     CreateKeyRequest, CreateKeyResponse, CustomerMasterKeySpec, KeySpec, KeyUsageType, MultiRegionKeyType, OriginType,
 };
 use state_machine::{Applied, Command, Refusal, Region, Timestamp, View, Writes, cluster, kind};
 use std::sync::Arc;
-
-/// The permissions to create a key, and to give it tags.
-pub(super) const ACTIONS: [&str; 2] = ["kms:CreateKey", "kms:TagResource"];
 
 pub(crate) async fn run(kms: Arc<Kms>, call: Call, request: CreateKeyRequest) -> Result<CreateKeyResponse, KmsError> {
     let origin = origin(&request);
@@ -36,15 +33,13 @@ pub(crate) async fn run(kms: Arc<Kms>, call: Call, request: CreateKeyRequest) ->
     let is_multi_region = request.multi_region.unwrap_or_default();
     let tags = tags::parse(request.tags)?;
 
-    let any_key = call.all_resources("kms", "*");
     // The new key has the tags of the request.
     let tag = |tag_key: &str| tag::values(&tags, tag_key);
-    let resource = Resource { tag: &tag, ..Resource::untagged(&any_key) };
     let conditions = |key: &str| condition(&call, kind, origin, is_multi_region, skips_lockout_check, key);
 
     let key_id = new_key_id(is_multi_region);
     let decide = |view: &dyn View| -> Result<_, KmsError> {
-        let permit = kms.host.permit_new(view, &call, ACTIONS, resource, &tags, Conditions::of(&conditions))?;
+        let permit = kms.permit_new_key(view, &call, &tag, &tags, Conditions::of(&conditions))?;
         let (key_spec, key_usage) = kind.stored();
         let ids = place.as_ref().map(|place| place.ids(view, &call, &key_id)).transpose()?;
         let (key_store_id, stored_key_id) = ids.unwrap_or_default();

@@ -8,7 +8,6 @@ use crate::key_name::{KeyName, KeyPath};
 use crate::key_policy::AcceptedPolicy;
 use crate::key_state::Needs;
 use crate::multi_region::{self, arn_in, replica_record, with_next_revision};
-use crate::operations::create_key;
 use crate::other_region::{call_in_region, check_primary};
 use crate::tables::state::{ReplicaSettings, ReplicateKeyCommand, ReplicateKeyReply};
 use crate::tables::{KeyRecord, Replica};
@@ -144,12 +143,8 @@ impl ValidRequest {
         view: &dyn View,
         key: &Key,
     ) -> Result<ReplicaSettings, KmsError> {
-        let any_key = replica_call.all_resources("kms", "*");
         let conditions = |condition: &str| self.condition(replica_call, key, condition);
-        let resource = Resource::untagged(&any_key);
-        kms.host
-            .permit_new(view, replica_call, create_key::ACTIONS, resource, &self.tags, Conditions::of(&conditions))
-            .map(drop)?;
+        kms.permit_new_key(view, replica_call, &|_| None, &self.tags, Conditions::of(&conditions)).map(drop)?;
 
         let policy = self.policy.as_deref().map(|policy| kms.accept_policy(view, replica_call, policy)).transpose()?;
         let AcceptedPolicy { text: policy, principals: policy_principals } = policy.unwrap_or_default();

@@ -336,6 +336,16 @@ impl AdminService for Admin {
         self.member()?.suspend_account(&account).await.map(Response::new).map_err(command_failed)
     }
 
+    async fn revoke_account_sessions(
+        &self,
+        request: Request<AccountStateRequest>,
+    ) -> Result<Response<AccountStateResponse>, Status> {
+        let (entry, AccountStateRequest { account }) = Entry::split(request);
+        let account = parse_account(&account)?;
+        entry.account(&account);
+        self.member()?.revoke_account_sessions(&account).await.map(Response::new).map_err(command_failed)
+    }
+
     async fn resume_account(
         &self,
         request: Request<AccountStateRequest>,

@@ -1,4 +1,4 @@
-//! Names the other accounts and Regions that depend on an account's keys, in every Region that shares its identities.
+//! Names the other accounts and Regions that depend on an account, in every Region that shares its identities.
 //!
 //! Whatever cannot be examined is in the list as [`UNKNOWN`], so an empty list means that there are none.
 
@@ -41,7 +41,7 @@ impl Member {
         Ok(dependents)
     }
 
-    /// The dependents of the account's keys in this Region.
+    /// The dependents in this Region.
     pub(super) async fn local_dependents(&self, account: &AccountId) -> Result<Vec<AccountDependent>, ProposeError> {
         Ok(search(self.node.clone(), self.iam.clone(), account.clone()).await?)
     }
@@ -103,9 +103,10 @@ async fn search(
     // A read barrier, so that the local view below is current.
     drop(replica.read().await?);
     let searching = tokio::task::spawn_blocking(move || {
-        let identities = iam.review_identities(&*iam.host().replica.local(), &account);
         let view = replica.local();
-        ask_services(Dependents::new(&*view, account, identities))
+        let mut dependents = Dependents::new(&*view, account);
+        iam.add_dependents(&*iam.host().replica.local(), &mut dependents);
+        ask_services(dependents)
     });
     searching.await.map_err(|_| Unavailable::Poison)
 }
@@ -116,6 +117,8 @@ fn ask_services(mut dependents: Dependents<'_>) -> Vec<AccountDependent> {
     secretsmanager::closure::add_dependents(&mut dependents, &keys);
     let issuers = acmpca::dependents::add_dependents(&mut dependents);
     acm::add_dependents(&mut dependents, &issuers);
+    sns::add_dependents(&mut dependents);
+    eventbridge::add_dependents(&mut dependents);
 
     let overflow = unknown("too many dependents to list in", &dependents.region);
     let message = |Dependent { who, reason, resource, count }| AccountDependent {

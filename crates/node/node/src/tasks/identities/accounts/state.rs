@@ -6,15 +6,16 @@ use crate::state::member::Member;
 use crate::state::peer_clusters::heartbeat::Heard;
 use crate::tasks::cluster::membership::feature_level::wait_for_raises;
 use crate::tasks::identities::other_regions;
-use iam::{IamError, MirrorAccountCommand, ResumeAccountCommand, SuspendAccountCommand};
+use iam::{IamError, MirrorAccountCommand, ResumeAccountCommand, RevokeSessionsCommand, SuspendAccountCommand};
 use node_state::credentials::rejected;
 use operation::ServiceError as _;
 use state_machine::account::{self, AccountRecord};
-use state_machine::feature_level::{self, ACCOUNT_STATES};
+use state_machine::feature_level::{self, ACCOUNT_REVOCATIONS, ACCOUNT_STATES};
 use state_machine::{AccountId, Command, ProposeError, Replica as _, RequestId, View, access_version, cluster};
 use std::sync::{Arc, Weak};
 
 const OWN_IDENTITIES: &str = "it does not share this Region's identities";
+const UNFINISHED_UPGRADE: &str = "this needs the new version on every node: finish the upgrade";
 const OLDER_VERSION: &str = "it ignores the change until all its nodes are upgraded";
 
 impl Member {
@@ -22,7 +23,8 @@ impl Member {
     pub(crate) async fn suspend_account(&self, account: &AccountId) -> Result<AccountStateResponse, NodeError> {
         self.change_account(account, SuspendAccountCommand { account: account.to_string() }).await?;
 
-        let (response, dependents) = futures::join!(self.account_state(account), self.account_dependents(account));
+        let (response, dependents) =
+            futures::join!(self.account_state(account, ACCOUNT_STATES), self.account_dependents(account));
         let unlisted =
             |cause| NodeError::Refused(format!("suspended the account, but failed to list dependents: {cause}"));
         Ok(AccountStateResponse { dependents: dependents.map_err(unlisted)?, ..response? })
@@ -31,12 +33,26 @@ impl Member {
     /// Undoes a suspension, or a closure that is not final.
     pub(crate) async fn resume_account(&self, account: &AccountId) -> Result<AccountStateResponse, NodeError> {
         self.change_account(account, ResumeAccountCommand { account: account.to_string() }).await?;
-        self.account_state(account).await
+        self.account_state(account, ACCOUNT_STATES).await
     }
 
-    async fn account_state(&self, account: &AccountId) -> Result<AccountStateResponse, NodeError> {
+    /// Ends all sessions of an account. Its own administrators cannot while it is suspended.
+    pub(crate) async fn revoke_account_sessions(&self, account: &AccountId) -> Result<AccountStateResponse, NodeError> {
+        wait_for_raises(self).await;
+        if feature_level::of(&*read(self).await?) < ACCOUNT_REVOCATIONS {
+            return Err(NodeError::Refused(UNFINISHED_UPGRADE.to_owned()));
+        }
+        self.change_account(account, RevokeSessionsCommand::of_account(account)).await?;
+        self.account_state(account, ACCOUNT_REVOCATIONS).await
+    }
+
+    async fn account_state(&self, account: &AccountId, level: u32) -> Result<AccountStateResponse, NodeError> {
         let state = account::state(&*read(self).await?, account.as_str()).to_string();
-        Ok(AccountStateResponse { state, other_regions: self.confirm_account(account).await?, dependents: Vec::new() })
+        Ok(AccountStateResponse {
+            state,
+            other_regions: self.confirm_at_level(account, level).await?,
+            dependents: Vec::new(),
+        })
     }
 
     /// Proposes a command that changes the record of a known account.
@@ -68,6 +84,11 @@ impl Member {
 
     /// Waits a few seconds for the peer clusters to get the account's record. Each that may not act on it has a doubt.
     pub(crate) async fn confirm_account(&self, account: &AccountId) -> Result<Vec<IdentityRegion>, NodeError> {
+        self.confirm_at_level(account, ACCOUNT_STATES).await
+    }
+
+    /// As [`Self::confirm_account`], for a change that a Region ignores below this feature level.
+    async fn confirm_at_level(&self, account: &AccountId, level: u32) -> Result<Vec<IdentityRegion>, NodeError> {
         let unchecked =
             |cause| NodeError::Refused(format!("changed the account, but failed to check other Regions: {cause}"));
         let mut regions = other_regions::confirm(self, account).await.map_err(unchecked)?;
@@ -79,7 +100,7 @@ impl Member {
             };
             // An older cluster copies the record like any other row.
             match link.heard() {
-                Heard::Beat(beat) if beat.feature_level >= ACCOUNT_STATES => {}
+                Heard::Beat(beat) if beat.feature_level >= level => {}
                 Heard::Beat(_) | Heard::OlderVersion => OLDER_VERSION.clone_into(&mut sharing.doubt),
                 Heard::NotYet | Heard::Failed(_) => sharing.doubt = other_regions::Doubt::Silent.to_string(),
             }
@@ -99,7 +120,7 @@ impl Member {
 
 pub(super) fn check_changeable(view: &dyn View, account: &AccountId) -> Result<(), NodeError> {
     if feature_level::of(view) < ACCOUNT_STATES {
-        return Err(NodeError::Refused("this needs the new version on every node: finish the upgrade".to_owned()));
+        return Err(NodeError::Refused(UNFINISHED_UPGRADE.to_owned()));
     }
     // A development cluster has every account.
     if access_version::read(view, account) == 0 && !cluster::is_dev(view) {
