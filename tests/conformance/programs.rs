@@ -85,6 +85,11 @@ scripts!(on_three_zones => [
 ]);
 
 #[test]
+fn a_grant_bypasses_no_deny() -> Result<()> {
+    on_three_zones("test_binding_grants.py")
+}
+
+#[test]
 fn offboarding_ends_every_credential() -> Result<()> {
     on_three_zones("test_offboard.py")
 }

@@ -218,38 +218,10 @@ def test_grant_warns_of_a_deny(path, unique):
     assert "blocks" in access("grant", path, "--user", unique)["warnings"][0]
 
 
-@pytest.mark.parametrize(("action", "below"), [("ssm:*", "a"), ("ssm:GetParameter", "a"), ("ssm:GetParametersByPath", "*")])
-def test_a_grant_does_not_bypass_a_deny_below_its_path(path, unique, action, below):
-    access("grant", path, "--user", unique)
-    IAM.PutUserPolicy(UserName=unique, PolicyName="deny", PolicyDocument=policy(action, "Deny", f"arn:aws:ssm:*:*:parameter{path}/{below}"))
-    assert "bypasses the Deny" in access("grant", path, "--user", unique, "--no-console")["warnings"][0]
-    access("revoke", path, "--user", unique)
-    for words in ([], ["--dry-run"]):
-        assert "bypasses the Deny" in failure("access", "grant", "--read", path, "--user", unique, *words)
-    assert not is_allowed(signer(IAM, unique).ssm.GetParametersByPath, Path=path)
-
-
-def test_a_deny_outside_the_region_neither_blocks_nor_hides_a_bypass(path, unique):
-    store(f"{path}/admin")
-    store(f"{path}2/a")
-    outside = policy("*", "Deny", StringNotEquals={"aws:RequestedRegion": REGION})
-    create_user(unique, outside, policy("ssm:*", "Deny", f"arn:aws:ssm:*:*:parameter{path}/admin"))
-    caller = signer(IAM, unique)
-
-    for option in ("--read", "--write"):
-        assert "bypasses the Deny" in failure("access", "grant", option, path, "--user", unique)
-    assert not is_allowed(caller.ssm.GetParametersByPath, Path=path)
-
-    assert access("grant", f"{path}2", "--user", unique)["warnings"] == []
-    assert can_read(caller, f"{path}2/a")
-
-
-def test_a_deny_by_tag_stops_a_grant_once_a_value_has_the_tag(path, unique):
-    create_user(unique, policy("ssm:*", "Deny", StringEquals={"aws:ResourceTag/level": "top"}))
-    assert "future values" in access("grant", path, "--user", unique, "--dry-run")["warnings"][0]
-
-    ROOT.ssm.AddTagsToResource(ResourceType="Parameter", ResourceId=f"{path}/a", Tags=[{"Key": "level", "Value": "top"}])
-    assert "bypasses the Deny" in failure("access", "grant", "--read", path, "--user", unique)
+def test_a_deny_outside_the_region_blocks_nothing(path, unique):
+    create_user(unique, policy("*", "Deny", StringNotEquals={"aws:RequestedRegion": REGION}))
+    assert access("grant", path, "--user", unique)["warnings"] == []
+    assert can_read(signer(IAM, unique), f"{path}/a")
 
 
 def test_revoke_reports_a_read_by_a_session_tag(path, unique):
@@ -349,13 +321,12 @@ def test_a_writer_cannot_change_what_a_deny_depends_on(path, unique):
         assert not is_allowed(call, **members), members
 
 
-@pytest.mark.parametrize(("put", "service_name"), [("PutParameter", "ssm"), ("PutSecretValue", "secretsmanager")])
-def test_a_write_grant_does_not_bypass_a_deny_of_put(path, unique, put, service_name):
-    resource = f"arn:aws:{service_name}:*:*:*{path}/a*"
-    create_user(unique, policy(f"{service_name}:{put}", "Deny", resource))
+def test_a_write_grant_does_not_bypass_a_deny_of_put(path, unique):
+    resource = f"arn:aws:secretsmanager:*:*:*{path}/a*"
+    create_user(unique, policy("secretsmanager:PutSecretValue", "Deny", resource))
     assert "can replace a value" in failure("access", "grant", "--write", path, "--user", unique)
 
-    actions = [f"{service_name}:{verb}*" for verb in ("Put", "Update", "Delete")]
+    actions = [f"secretsmanager:{verb}*" for verb in ("Put", "Update", "Delete")]
     IAM.PutUserPolicy(UserName=unique, PolicyName="inline0", PolicyDocument=policy(actions, "Deny", resource))
     assert "blocks writes" in writing("grant", path, "--user", unique)["warnings"][0]
 

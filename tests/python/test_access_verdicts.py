@@ -1,6 +1,6 @@
 """Compares the verdicts of `lockstep access grant` and `revoke` with real calls, for generated users and roles.
 
-- A grant opens no denied value without naming it. A rejected grant changes nothing.
+- A grant opens no denied value.
 - "Blocked" means that a read fails for every caller. No warning means that every read works.
 - "Nothing remains" means that no caller can read, whatever its session tags. A remaining read without conditions works.
 - A dry run changes nothing, and has the verdict of the real run.
@@ -21,7 +21,7 @@ from verdict_world import NAME, World
 from waiting import SECONDS_MAX
 from zones import PROGRAM, Zones
 
-VERDICTS = {"sure", "conditional", "blocked", "rejected", "nothing remains", "remains"}
+VERDICTS = {"sure", "conditional", "blocked", "nothing remains", "remains"}
 # Cases are generated until each verdict has occurred. The maximum is reached only if the generator can no longer reach one.
 CASES_MIN, CASES_MAX = 6, 100
 
@@ -49,23 +49,17 @@ def change(world, command, *words):
 
 
 def check_grant(world):
-    """Returns the verdict. The identity has the grant's policy afterwards, also if the command rejected it."""
-    # The check for a bypassed Deny covers the identity's own credentials, and no federation tokens.
-    before, attached = {caller: world.past_deny(caller) for caller in world.callers}, world.attached()
+    """Returns the verdict."""
+    before = {caller: world.past_deny(caller) for caller in world.callers + world.federated}
     code, output, errors = change(world, "grant", *(["--no-console"] if world.case.no_console else []))
-    if code != 0:
-        assert "bypasses the Deny" in errors, errors
-        assert world.attached() == attached, "a rejected grant has changed the account"
-        check_rejection(world, errors)
-        return "rejected"
+    assert code == 0, errors
 
     warnings = output["warnings"]
     assert not any("cannot tell" in warning for warning in warnings), warnings
     opened = {name for caller, earlier in before.items() for name in world.past_deny(caller) - earlier}
-    named = {name for warning in warnings for name in re.findall(r"bypasses the Deny on \S+:parameter([\w/]+)", warning)}
-    assert opened <= named, f"verdict {warnings}, but the grant has opened {opened}"
+    assert not opened, f"verdict {warnings}, but the grant has opened {opened}"
 
-    # A warning of a bypass does not say whether reads work.
+    # A warning that another policy bypasses a Deny does not say whether reads work.
     warnings = [warning for warning in warnings if "bypass" not in warning]
     if any("blocks" in warning for warning in warnings):
         assert set.intersection(*map(world.failing, world.callers)), f"verdict {warnings}, but every read works for some caller"
@@ -79,16 +73,6 @@ def check_grant(world):
     for failing in map(world.failing, world.callers):
         assert not failing, f"verdict without a warning, but {failing} fail"
     return "sure"
-
-
-def check_rejection(world, errors):
-    """Attaches the rejected policy by hand, which shows what the grant would have done."""
-    _, output, _ = access(world, "grant", "--user", "other")
-    world.of_identity("Attach{}Policy", PolicyArn=output["policies"][0]["arn"])
-
-    # Otherwise the Deny may need a request that this test cannot make.
-    if world.case.is_fixed():
-        assert any(map(world.past_deny, world.callers)), f"verdict {errors}, but no Deny is bypassed"
 
 
 def check_revocation(world):
@@ -142,9 +126,9 @@ def test_generated_verdicts_agree_with_real_calls():
     assert set(reached) == VERDICTS
 
 
-def test_a_deny_outside_the_region_does_not_hide_a_bypass():
+def test_a_deny_outside_the_region_does_not_hide_another():
     case = Case(inline=[statement("Deny", "ssm:*", PARAMETER + ADMIN)], managed=[statement("Deny", "*", "*", OUTSIDE_REGION)])
-    assert check(case) == ("rejected", "nothing remains")
+    assert check(case) == ("blocked", "nothing remains")
 
 
 def test_a_read_by_a_session_tag_remains():

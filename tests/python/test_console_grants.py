@@ -110,7 +110,7 @@ def test_grants_equal_those_of_the_command(page, path, kind, name, fields):
     assert "matches no parameter or secret" in warning
     assert planned()["changes"] == []
 
-    assert "No other policy" in page.preview("Revoke", path, kind, name, **fields)
+    assert "None that remains" in page.preview("Revoke", path, kind, name, **fields)
     assert planned()["changes"] == []
     assert "Done: detach" in page.confirm("Revoke")
     assert planned()["changes"] == expected["changes"][-1:]
@@ -167,23 +167,7 @@ def test_a_grant_does_not_bypass_a_deny_below_its_path(page, unique):
     store(f"{path}/admin")
     access("grant", path, "--user", unique)
     IAM.PutUserPolicy(UserName=unique, PolicyName="deny", PolicyDocument=policy("ssm:*", "Deny", f"arn:aws:ssm:*:*:parameter{path}/admin"))
-    assert "bypasses the Deny" in page.preview("Grant", path, "user", unique)
-    access("revoke", path, "--user", unique)
-    assert "bypasses the Deny" in page.preview("Grant", path, "user", unique)
-    assert not page.all(f"{OUTCOME} button")
-
-
-def test_a_deny_outside_the_region_neither_blocks_reads_nor_hides_a_bypass(page, unique):
-    path = f"/{unique}/shop"
-    store(f"{path}/admin")
-    IAM.CreateUser(UserName=unique)
-    outside = policy("*", "Deny", StringNotEquals={"aws:RequestedRegion": wires.REGION})
-    IAM.PutUserPolicy(UserName=unique, PolicyName="region", PolicyDocument=outside)
-    assert "Will attach" in page.preview("Grant", path, "user", unique) and not page.all(".finding.warn")
-
-    IAM.PutUserPolicy(UserName=unique, PolicyName="deny", PolicyDocument=policy("ssm:*", "Deny", f"arn:aws:ssm:*:*:parameter{path}/admin"))
-    assert "bypasses the Deny" in page.confirm("Grant")
-    assert "bypasses the Deny" in page.preview("Grant", path, "user", unique)
+    assert "blocks reads" in page.preview("Grant", path, "user", unique)
     assert not is_allowed(signer(IAM, unique).ssm.GetParametersByPath, Path=path)
 
 
@@ -245,7 +229,7 @@ def test_without_a_permission_the_page_cannot_tell(unique):
             IAM.PutUserPolicy(UserName=admin, PolicyName="deny", PolicyDocument=policy(missing, "Deny"))
             for job in ("Grant", "Revoke"):
                 for shown in (own.preview(job, path, "user", unique), own.confirm(job)):
-                    assert "Cannot tell" in shown and missing in shown and "No other policy" not in shown
+                    assert "Cannot tell" in shown and missing in shown and "None that remains" not in shown
     finally:
         own.driver.quit()
 

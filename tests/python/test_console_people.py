@@ -144,7 +144,7 @@ def test_an_administrator_offboards_a_person(page, unique):
 
     page.run("arguments[0].click()", page.one(f"[aria-label='Accept parameter:{name}']"))
     page.press("Offboard again")
-    page.sees("No known access remains, except for what you have accepted.")
+    page.sees("has ended or was accepted.")
 
 
 def test_an_offboarding_without_a_report_has_an_unknown_result(page, unique):

@@ -14,8 +14,9 @@ import pytest
 import sso
 import wires
 from documents import block
-from identities import policy, service, session, signer
+from identities import policy, service, session, signer, trust
 from stacks import Stack, allow, resource, template
+from suspension import operator, suspended
 from test_daily_commands import PROGRAM, VARIABLES, failure, lockstep, run
 from waiting import SECONDS_MAX, wait_for
 from zones import FOLDER
@@ -38,6 +39,10 @@ def states(report, kind):
     return {finding["id"]: finding["state"] for finding in report["findings"] if finding["kind"] == kind}
 
 
+def accepting(*ids):
+    return [word for finding in ids for word in ("--accept", finding)]
+
+
 def variables_of(caller):
     token = {"AWS_SESSION_TOKEN": caller.session_token} if caller.session_token else {}
     return {"AWS_ACCESS_KEY_ID": caller.access_key, "AWS_SECRET_ACCESS_KEY": caller.secret_key, **token}
@@ -51,8 +56,8 @@ def user(name):
 
 def role(name, account=wires.ACCOUNT):
     iam = service(wires.Aws(access_key=account))
-    trust = allow("sts:*", Principal={"AWS": "*", "Service": "cloudformation.amazonaws.com"})
-    arn = iam.CreateRole(RoleName=name, Path="/team/", AssumeRolePolicyDocument=json.dumps(trust))["Role"]["Arn"]
+    trusted = allow("sts:*", Principal={"AWS": "*", "Service": "cloudformation.amazonaws.com"})
+    arn = iam.CreateRole(RoleName=name, Path="/team/", AssumeRolePolicyDocument=json.dumps(trusted))["Role"]["Arn"]
     iam.PutRolePolicy(RoleName=name, PolicyName="all", PolicyDocument=policy("*"))
     return arn
 
@@ -181,8 +186,8 @@ def test_a_person_of_single_sign_on_remains_until_the_provider_is_confirmed(prov
 
     # The ID token also starts a session at STS, which has only the subject and no source identity.
     IAM.AddClientIDToOpenIDConnectProvider(OpenIDConnectProviderArn=provider.arn, ClientID="lockstep")
-    trust = allow("sts:AssumeRoleWithWebIdentity", Principal={"Federated": provider.arn})
-    web_role = IAM.CreateRole(RoleName="web", AssumeRolePolicyDocument=json.dumps(trust))["Role"]["Arn"]
+    trusted = allow("sts:AssumeRoleWithWebIdentity", Principal={"Federated": provider.arn})
+    web_role = IAM.CreateRole(RoleName="web", AssumeRolePolicyDocument=json.dumps(trusted))["Role"]["Arn"]
     members = {"RoleArn": web_role, "RoleSessionName": "web", "WebIdentityToken": provider.command("idToken")}
     credentials = [first, entrances.chain(first, roles[1]), session(ROOT.call("sts", "AssumeRoleWithWebIdentity", **members))]
     assert accepted(*credentials) == {True}
@@ -219,8 +224,75 @@ def test_credentials_for_others_are_named_until_they_end(roles, unique):
     IAM.DeleteAccessKey(UserName=renamed, AccessKeyId=by_stack)
     ROOT.kms.RevokeGrant(KeyId=key, GrantId=grant)
     assert states(offboard(unique, code=REMAINS), "created-access-key") == {direct.access_key: "unknown", by_stack: "ended"}
-    report = offboard(unique, "--accept", certificate, "--accept", direct.access_key, code=0)
+    changes = states(report, "created-other")
+    assert sorted(change.split(":")[0] for change in changes) == ["CreateStack"]
+    report = offboard(unique, *accepting(certificate, direct.access_key, *changes), code=0)
     assert states(report, "created-certificate") == {certificate: "unknown"}
+
+
+def test_every_change_that_is_not_harmless_is_a_finding(provider, unique):
+    caller, outside = user(unique), wires.Aws(access_key=sso.OTHER_ACCOUNT)
+    secret = ROOT.secrets.CreateSecret(Name=unique, SecretString="v")["ARN"]
+    key = outside.kms.CreateKey()["KeyMetadata"]["Arn"]
+    outside.kms.CreateGrant(KeyId=key, GranteePrincipal=wires.ACCOUNT, Operations=["Encrypt"])
+    replica = outside.secrets.CreateSecret(Name=unique, CrossAccountPrimaryARN=secret, KmsKeyId=key)["ARN"]
+
+    caller.secrets.AssociateCrossAccountReplica(SecretId=secret, CrossAccountReplicaARN=replica, ReplicaRestriction="NoRestriction")
+    service(caller).CreateRole(RoleName=unique, AssumeRolePolicyDocument=trust(sso.OTHER_ACCOUNT))
+    service(caller).AddClientIDToOpenIDConnectProvider(OpenIDConnectProviderArn=provider.arn, ClientID=unique)
+    service(caller).UpdateRoleDescription(RoleName=unique, Description="harmless")
+    assert wires.code_of(service(caller).TagRole, RoleName="missing", Tags=[{"Key": "a", "Value": "b"}]) == "NoSuchEntity"
+
+    report = offboard(unique, code=REMAINS)
+    operations = sorted(change.split(":")[0] for change in states(report, "created-other"))
+    assert operations == ["AddClientIDToOpenIDConnectProvider", "AssociateCrossAccountReplica", "CreateRole"]
+
+    done = run("access", "offboard", "--person", unique, *accepting(*states(report, "created-other"), *states(report, "value")))
+    assert done.returncode == 0, done.stderr
+    assert f"records of account {wires.ACCOUNT} in {wires.REGION} since" in done.stderr.decode().splitlines()[-1]
+
+
+def test_a_deleted_secret_and_its_successor_are_accepted_apart(unique):
+    caller = user(unique)
+    deleted = caller.secrets.CreateSecret(Name=unique, SecretString="first")["ARN"]
+    ROOT.secrets.DeleteSecret(SecretId=deleted, ForceDeleteWithoutRecovery=True)
+    wait_for(lambda: wires.code_of(ROOT.secrets.DescribeSecret, SecretId=deleted) == "ResourceNotFoundException")
+    successor = caller.secrets.CreateSecret(Name=unique, SecretString="second")["ARN"]
+
+    report = offboard(unique, *accepting(f"secret:{deleted}", f"secret:{unique}"), code=REMAINS)
+    assert (report["remaining"], states(report, "value")) == (1, {f"secret:{deleted}": "unknown", f"secret:{successor}": "valid"})
+
+
+def test_a_session_whose_name_is_the_users_in_another_case_counts(provider, unique):
+    address = f"{unique}@example.com"
+    user(address)
+    IAM.AddClientIDToOpenIDConnectProvider(OpenIDConnectProviderArn=provider.arn, ClientID="lockstep")
+    trusted = allow("sts:AssumeRoleWithWebIdentity", Principal={"Federated": provider.arn})
+    arn = IAM.CreateRole(RoleName=unique, AssumeRolePolicyDocument=json.dumps(trusted))["Role"]["Arn"]
+    IAM.PutRolePolicy(RoleName=unique, PolicyName="all", PolicyDocument=policy("*"))
+
+    # No sign-in that the cluster remembers has this name.
+    provider.sign_in(provider.person("developers"))
+    members = {"RoleArn": arn, "RoleSessionName": address.upper(), "WebIdentityToken": provider.command("idToken")}
+    sso.read_secret(session(ROOT.call("sts", "AssumeRoleWithWebIdentity", **members)))
+
+    report = offboard(address, code=REMAINS)
+    assert (states(report, "value"), states(report, "sign-in")) == ({f"secret:{sso.SECRET}": "valid"}, {"provider": "unknown"})
+
+
+def test_the_operator_ends_the_sessions_of_a_suspended_account(provider, roles, unique):
+    caller = user(unique)
+    sign_in = provider.sign_in(provider.person("developers"))
+    stolen = [*sessions_of(caller, *roles), sso.assume(sign_in, provider.reader), session(ROOT.call("sts", "GetSessionToken"))]
+    with suspended():
+        pass
+    assert accepted(*stolen) == {True}
+
+    with suspended():
+        assert operator("account", "revoke-sessions", wires.ACCOUNT)["state"] == "suspended"
+    assert accepted(*stolen) == {False}
+    assert wires.code_of(sso.assume, sign_in=sign_in, role=provider.reader) == "ExpiredTokenException"
+    assert accepted(caller, *sessions_of(caller, *roles)) == {True}
 
 
 def test_a_session_that_only_has_the_persons_name_is_not_reported_as_ended(roles, unique):

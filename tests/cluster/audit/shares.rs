@@ -51,6 +51,11 @@ async fn a_flood_displaces_only_the_records_of_its_own_account() -> Result<()> {
 
     ensure!(is_warned(&cluster.client_of_key((&access_key_id, &secret), 2)).await?, "the flooder is not told");
     ensure!(!is_warned(&cluster.client_at(2)).await?, "the owner has lost nothing");
+
+    let history = json!({"Person": "ann@example.com"});
+    let flooder = cluster.client_of_key((&access_key_id, &secret), 2);
+    let warnings = flooder.call("lockstep", "GetAccessHistory", &history).await?["Warnings"].to_string();
+    ensure!(warnings.contains("the history may be incomplete"), "offboard would not see the loss: {warnings}");
     Ok(())
 }
 

@@ -18,24 +18,30 @@ pub(super) async fn run(arguments: &ListGrants) -> Result<()> {
     }
 
     let form = arguments.shown.output;
-    let heading = ["PRINCIPAL", "ACCESS", "PATH", "REGION", "CONSOLE", "POLICY"];
+    let heading = ["PRINCIPAL", "ACCESS", "PATH", "REGION", "CONSOLE", "POLICY", "BINDS_DENIES"];
     output::print_list(form, heading, rows.iter().map(|row| cells(row, form)).collect())?;
 
     let edited: BTreeSet<&String> = rows.iter().filter(|row| row.recognized.is_none()).map(|row| &row.policy).collect();
     for policy in edited {
         output::complain(&format!("warning: somebody else has written or edited {policy}. It can allow anything"));
     }
+    if rows.iter().flat_map(|row| &row.recognized).any(|recognized| !recognized.form.binds_denies) {
+        output::complain(
+            "warning: a grant without BINDS_DENIES can bypass a Deny on a parameter. Grant it again to convert it",
+        );
+    }
     Ok(())
 }
 
-fn cells(row: &AttachedGrant, form: Output) -> [Value; 6] {
-    let (principal, policy) = match form {
+fn cells(row: &AttachedGrant, output: Output) -> [Value; 7] {
+    let (principal, policy) = match output {
         Output::Json => (json!(row.principal), json!(row.policy)),
         Output::Table => (json!(short_name(&row.principal)), json!(row.policy.rsplit('/').next())),
     };
-    let Some(Recognized { grant, reader, region }) = &row.recognized else {
-        return [principal, json!("unknown"), Value::Null, Value::Null, Value::Null, policy];
+    let Some(Recognized { grant, form, region }) = &row.recognized else {
+        return [principal, json!("unknown"), Value::Null, Value::Null, Value::Null, policy, Value::Null];
     };
-    let has_console = *reader == Reader::Console;
-    [principal, json!(grant.permission.name()), json!(grant.scope.name()), json!(region), json!(has_console), policy]
+    let access = json!(grant.permission.name());
+    let has_console = json!(form.reader == Reader::Console);
+    [principal, access, json!(grant.scope.name()), json!(region), has_console, policy, json!(form.binds_denies)]
 }

@@ -4,7 +4,7 @@ use super::connection::Connection;
 use super::history;
 use crate::args::Offboard;
 use crate::output::{self, Output};
-use access_grants::{Account, Finding, Offboarding, Report, offboard};
+use access_grants::{Finding, Offboarding, Report, offboard};
 use anyhow::{Result, ensure};
 use jiff::Timestamp;
 use std::process::ExitCode;
@@ -22,7 +22,7 @@ pub(super) async fn run(arguments: &Offboard) -> Result<ExitCode> {
 
     match arguments.shown.output {
         Output::Json => output::print_json_line(&report)?,
-        Output::Table => print_tables(&connection.account, &report)?,
+        Output::Table => print_tables(&report)?,
     }
     for warning in &report.warnings {
         output::complain(&format!("warning: {warning}"));
@@ -34,6 +34,7 @@ pub(super) async fn run(arguments: &Offboard) -> Result<ExitCode> {
     if !report.errors.is_empty() {
         return Ok(ExitCode::FAILURE);
     }
+    output::note(&report.summary());
     if report.remaining > 0 {
         output::note(&format!(
             "Still valid or unknown: {}. End each and run the command again. For one that you have checked \
@@ -42,20 +43,14 @@ pub(super) async fn run(arguments: &Offboard) -> Result<ExitCode> {
         ));
         return Ok(ACCESS_REMAINS.into());
     }
-    let has_accepted = report.findings.iter().any(|finding| finding.accepted);
-    let exception = if has_accepted { ", except for what you have accepted" } else { "" };
-    output::note(&format!("No known access remains{exception}. Versions were compared, not passwords."));
     Ok(ExitCode::SUCCESS)
 }
 
-fn print_tables(account: &Account, report: &Report) -> std::io::Result<()> {
+fn print_tables(report: &Report) -> std::io::Result<()> {
     if let Some(values) = report.values.as_ref().filter(|values| !values.is_empty()) {
         output::print(&format!("{}\n", history::table(values)))?;
     }
     output::print(&output::table(&["KIND", "ID", "STATE", "DETAIL"], report.findings.iter().map(cells)))?;
-    if let Some(since) = &report.records_since {
-        output::note(&format!("The records of account {} in {} go back to {since}.", account.id, account.region()));
-    }
     output::note(&format!("Not checked:\n  {}", report.not_checked.join("\n  ")));
     Ok(())
 }

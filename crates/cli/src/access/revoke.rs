@@ -52,7 +52,10 @@ pub(super) async fn run(arguments: &AccessChange) -> Result<ExitCode> {
     let verbs = Vec::from_iter(verbs);
     ensure!(calls.is_empty(), "the {subject} may still {} values through other policies", verbs.join(" or "));
     output::note(&format!(
-        "No other policy allows the {subject} these {}s. Not checked: {}. `lockstep access who` lists all readers.",
+        "Evaluated the present policies of the {subject} on these paths in account {} and {}, and found none that allows \
+         {}s. Not checked: {}. `lockstep access who` lists the readers of a value.",
+        account.id,
+        account.region(),
         verbs.join("s and "),
         Vec::from_iter(not_checked).join(", and ")
     ));

@@ -5,7 +5,7 @@ import { callNewer } from './bulk.js';
 import { split, whyClosed } from './may.js';
 import { h, table, to } from './ui.js';
 
-/** @typedef {{ Principal: string, PolicyArn: string, Access: 'read' | 'write' | 'unknown', Path?: string, Region?: string, Console?: boolean }} Grant */
+/** @typedef {{ Principal: string, PolicyArn: string, Access: 'read' | 'write' | 'unknown', Path?: string, Region?: string, Console?: boolean, BindsDenies?: boolean }} Grant */
 
 export const ACCESS_TITLES = { read: 'Read', write: 'Read and write', unknown: 'Unknown' };
 

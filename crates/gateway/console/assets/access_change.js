@@ -2,7 +2,7 @@
 
 import { callAccess, cards, entityOf, iamLink, shortName, warning } from './access_account.js';
 import { refresh } from './app.js';
-import { Refusal } from './aws.js';
+import { Refusal, session } from './aws.js';
 import { button, check, copyable, field, form, h, section, show } from './ui.js';
 
 /** A wide policy allows every read in the scope. The table shows this many. */
@@ -184,7 +184,8 @@ function remainingAccess({ Principal, Remaining, Doubts, NotChecked }, { access 
   const { kind, name } = entityOf(Principal);
   const doubts = Doubts.map((/** @type {string} */ text) => warning(text));
   const limits = NotChecked.length > 0 && h('p', { class: 'muted' }, `Not checked: ${NotChecked.join(', ')}. The tab “Readers” of a value lists all who can read it.`);
-  if (!Remaining.length) return [doubts.length ? doubts : h('p', { class: 'finding' }, `No other policy lets the ${kind} ${name} ${access} these values.`), limits];
+  const evaluated = `The present policies in account ${session.account} and ${session.region} were evaluated. None that remains lets the ${kind} ${name} ${access} these values.`;
+  if (!Remaining.length) return [doubts.length ? doubts : h('p', { class: 'finding' }, evaluated), limits];
 
   /** @param {Response} call */
   const row = ({ Resource, Action, Policies, DependsOn }) => [shortName(Resource), Action, Policies.join(', '), DependsOn.join(', ')];

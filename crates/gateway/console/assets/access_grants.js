@@ -52,9 +52,10 @@ function pathOf({ Path, Region, PolicyArn }) {
 }
 
 /** @param {Grant} grant */
-function accessOf({ Access, Console }) {
+function accessOf({ Access, Console, BindsDenies }) {
   if (Access === 'unknown') return state('warn', ACCESS_TITLES.unknown);
-  return [ACCESS_TITLES[Access], !Console && h('div', { class: 'small muted' }, 'without browsing')];
+  const remarks = [!Console && 'without browsing', !BindsDenies && 'can bypass a Deny: grant it again'];
+  return [ACCESS_TITLES[Access], remarks.map((remark) => remark && h('div', { class: 'small muted' }, remark))];
 }
 
 /** @type {(grant: Grant, why: Record<string, string>) => HTMLElement} */

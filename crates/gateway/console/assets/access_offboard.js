@@ -66,7 +66,8 @@ function verdict({ Remaining, Findings, Errors }, isDryRun) {
   if (isDryRun) return Errors.length ? 'Nothing is changed yet. A check failed, so this list is incomplete.' : `Nothing is changed yet. Valid or unknown: ${Remaining}.`;
   if (Errors.length) return 'A step failed, so access may remain. The other steps have run.';
   if (Remaining) return `Still valid or unknown: ${Remaining}.`;
-  return `No known access remains${Findings.some(({ Accepted }) => Accepted) ? ', except for what you have accepted' : ''}.`;
+  const outcome = Findings.some(({ Accepted }) => Accepted) ? 'has ended or was accepted' : 'has ended';
+  return `The keys, sessions and grants were ended. Each finding in account ${session.account} and ${session.region} ${outcome}.`;
 }
 
 /** @type {(finding: Finding, accepted: Set<string>) => HTMLElement} */

@@ -12,6 +12,9 @@ const ACCESS_KEY_MEMBER: &str = "\"accessKeyId\":\"";
 pub struct Prefilter {
     /// Parts of a record's JSON.
     pub substrings: Vec<String>,
+    /// Parts that match in any case of their ASCII letters. A keeper of release 0.4.0 ignores them.
+    #[serde(default)]
+    pub caseless_substrings: Vec<String>,
     /// Access keys that signed.
     pub access_keys: BTreeSet<String>,
 }
@@ -20,10 +23,18 @@ impl Prefilter {
     /// Returns the test for a record's line.
     pub(crate) fn matcher(&self) -> impl Fn(&[u8]) -> bool {
         let finders: Vec<Finder<'_>> = self.substrings.iter().map(Finder::new).collect();
+        let lower_case = self.caseless_substrings.iter().map(|part| part.to_ascii_lowercase());
+        let caseless: Vec<Finder<'static>> = lower_case.map(|part| Finder::new(&part).into_owned()).collect();
+        let has_caseless = move |line: &[u8]| {
+            let line = if caseless.is_empty() { Vec::new() } else { line.to_ascii_lowercase() };
+            caseless.iter().any(|finder| finder.find(&line).is_some())
+        };
+
         let member = Finder::new(ACCESS_KEY_MEMBER);
         move |line| {
             finders.iter().any(|finder| finder.find(line).is_some())
                 || access_key(&member, line).is_some_and(|key| self.access_keys.contains(key))
+                || has_caseless(line)
         }
     }
 }
@@ -39,8 +50,12 @@ mod tests {
 
     #[test]
     fn a_substring_or_the_callers_key_selects_a_record() {
-        let prefilter = Prefilter { substrings: vec!["ann".to_owned()], access_keys: ["K1".to_owned()].into() };
-        let lines = [r#"{"userName":"ann"}"#, r#"{"accessKeyId":"K1"}"#, r#"{"accessKeyId":"K12"}"#, "{}"];
-        assert_eq!(lines.map(|line| prefilter.matcher()(line.as_bytes())), [true, true, false, false]);
+        let prefilter = Prefilter {
+            substrings: vec!["ann".to_owned()],
+            caseless_substrings: vec!["Bob".to_owned()],
+            access_keys: ["K1".to_owned()].into(),
+        };
+        let lines = [r#"{"userName":"ann"}"#, r#"{"accessKeyId":"K1"}"#, r#"{"accessKeyId":"K12"}"#, "Ann", "bOB"];
+        assert_eq!(lines.map(|line| prefilter.matcher()(line.as_bytes())), [true, true, false, false, true]);
     }
 }

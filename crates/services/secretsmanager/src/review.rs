@@ -11,7 +11,7 @@ use access::policy::PolicyKind;
 use access::review::{Check, Purpose, Scope, Target};
 use kms::Ciphertexts;
 use operation::{Call, Conditions, Fault, ResourceArn, one};
-use state_machine::{AccountId, View, scan_lazily};
+use state_machine::{AccountId, Region, View, scan_lazily};
 use std::collections::BTreeMap;
 
 /// The first is the main one.
@@ -56,6 +56,40 @@ impl SecretsManager {
         let account = &call.caller.account;
         let records = records_in(view, account, scope);
         Ok(Box::new(records.map(move |record| self.target(view, call, account, &record, purpose))))
+    }
+
+    /// The calls that reach the secrets of a scope from other Regions: reads of replicas and primary secrets, and writes of the latter.
+    /// They have the same tags and policy. Their keys are not known here.
+    ///
+    /// # Errors
+    /// Those of ListSecrets.
+    pub fn review_other_regions(
+        &self,
+        view: &dyn View,
+        call: &Call,
+        scope: &Scope,
+        purpose: Purpose,
+    ) -> Result<Vec<Target>, Fault> {
+        self.check_any(view, call, Self::LIST_ACTION)?;
+        let account = &call.caller.account;
+
+        let mut targets = Vec::new();
+        for record in records_in(view, account, scope) {
+            let replicas = record.replicas().iter().filter(|_| purpose == Purpose::Read);
+            let regions = replicas.map(|replica| replica.region.as_str()).chain(record.primary_region());
+            for region in
+                regions.filter_map(|region| region.parse::<Region>().ok()).filter(|region| *region != call.region)
+            {
+                let arn = arn_of_record(&region, account, &record);
+                let mut calls = calls(call, &arn, Some(&record), purpose);
+                for check in &mut calls {
+                    check.is_main = false;
+                    check.condition = Some(format!("the identities and keys of {region}"));
+                }
+                targets.push(Target::new(arn, calls));
+            }
+        }
+        Ok(targets)
     }
 
     /// Rejects a caller who may not describe each secret of a scope. A list of readers shows more than ListSecrets does.

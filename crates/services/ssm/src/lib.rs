@@ -2,6 +2,7 @@
 //!
 //! Follows <https://docs.aws.amazon.com/systems-manager/latest/userguide/systems-manager-parameter-store.html>.
 
+mod bypass;
 mod catalogue;
 mod change_event;
 mod data_type;

@@ -13,21 +13,10 @@ use state_machine::View;
 /// The proof that the caller may read one parameter. A SecureString is bound to its ARN, so the permit decrypts no other.
 pub(crate) struct ReadPermit(ResourceArn);
 
-/// The proof that the caller may read the parameters below a path.
-pub(crate) struct PathPermit<'a>(&'a Call);
-
 impl ReadPermit {
     /// The parameter's ARN.
     pub(crate) fn arn(&self) -> &ResourceArn {
         &self.0
-    }
-}
-
-impl PathPermit<'_> {
-    /// The permit for a parameter that was listed below the path. As in AWS, the path's permission covers it:
-    /// <https://docs.aws.amazon.com/systems-manager/latest/APIReference/API_GetParametersByPath.html>.
-    pub(crate) fn below(&self, parameter: &ParameterRecord) -> ReadPermit {
-        ReadPermit(arn_of(&self.0.region, &self.0.caller.account, &parameter.name))
     }
 }
 
@@ -44,15 +33,23 @@ impl Ssm {
         Ok(found.map(|parameter| (parameter, ReadPermit(reference.arn(&call.region)))))
     }
 
-    /// Authorizes GetParametersByPath.
-    pub(crate) fn permit_path<'a>(
+    /// Authorizes GetParametersByPath to return these parameters, and pairs each with its permit. As in AWS, the path's permission
+    /// covers them, unless it is that of an access grant: see [`crate::bypass`].
+    ///
+    /// <https://docs.aws.amazon.com/systems-manager/latest/APIReference/API_GetParametersByPath.html>
+    pub(crate) fn permit_path(
         &self,
         view: &dyn View,
-        call: &'a Call,
+        call: &Call,
         path: &ParameterPath,
         recursive: bool,
-    ) -> Result<PathPermit<'a>, SsmError> {
-        self.check_path(view, call, path, recursive)?;
-        Ok(PathPermit(call))
+        parameters: Vec<ParameterRecord>,
+    ) -> Result<Vec<(ParameterRecord, ReadPermit)>, SsmError> {
+        self.check_path(view, call, path, recursive, &parameters)?;
+        let with_permit = |parameter: ParameterRecord| {
+            let permit = ReadPermit(arn_of(&call.region, &call.caller.account, &parameter.name));
+            (parameter, permit)
+        };
+        Ok(parameters.into_iter().map(with_permit).collect())
     }
 }

@@ -6,7 +6,7 @@ use crate::referenced_secret::SecretReference;
 use crate::selector::Reference;
 use crate::tables::ParameterRecord;
 use crate::{Ssm, SsmError};
-use operation::{Call, Conditions};
+use operation::{Call, Conditions, Resource};
 use proto::ssm::v1::Parameter;
 use state_machine::View;
 
@@ -46,7 +46,7 @@ impl RequestedName {
         match self {
             Self::Parameter(reference) => ssm.permit_read(view, call, action, reference),
             Self::Secret(reference) => {
-                ssm.check(view, call, action, &reference.arn(call), Conditions::NONE)?;
+                ssm.check_named(view, call, action, Resource::untagged(&reference.arn(call)))?;
                 Ok(None)
             }
         }

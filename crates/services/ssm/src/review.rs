@@ -14,9 +14,10 @@ use operation::{Call, Conditions, Fault, ResourceArn, one};
 use prost::Message as _;
 use state_machine::{View, scan_all, scan_lazily};
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 /// The first of each list is the main one.
-pub(crate) const READS: &[&str] = &["ssm:GetParameter", "ssm:GetParameters", "ssm:GetParameterHistory"];
+const READS: &[&str] = &["ssm:GetParameter", "ssm:GetParameters", "ssm:GetParameterHistory"];
 const WRITES: &[&str] =
     &["ssm:PutParameter", "ssm:LabelParameterVersion", "ssm:DeleteParameter", "ssm:DeleteParameters"];
 
@@ -79,7 +80,7 @@ impl Ssm {
                 check.has_any_tags = true;
             }
             if purpose == Purpose::Read {
-                for mut read in reads_by_path(call, name) {
+                for mut read in reads_by_path(call, name, &calls[0]) {
                     read.is_main = read.arn == folder && read.reach == Reach::Descendants;
                     calls.push(read);
                 }
@@ -105,7 +106,7 @@ impl Ssm {
             return target;
         }
 
-        target.calls.extend(reads_by_path(call, &parameter.name));
+        target.calls.extend(reads_by_path(call, &parameter.name, &target.calls[0]));
         let Some(current) = parameter.newest.as_ref().and_then(ciphertext) else { return target };
 
         let mut others = Vec::new();
@@ -143,7 +144,7 @@ fn calls_by_name(arn: &ResourceArn, purpose: Purpose) -> Vec<Check> {
 }
 
 /// Adds the tags, the policy and the shares of a stored parameter.
-pub(crate) fn add_attributes(view: &dyn View, call: &Call, parameter: &ParameterRecord, calls: &mut [Check]) {
+fn add_attributes(view: &dyn View, call: &Call, parameter: &ParameterRecord, calls: &mut [Check]) {
     let resource = sharing::resource(&call.caller.account, &parameter.name);
     let shared = resource.policy(view, |principal| principal.id.clone());
     let with_arns = resource.policy(view, |principal| principal.arn.to_string()).unwrap_or_default();
@@ -160,7 +161,11 @@ pub(crate) fn add_attributes(view: &dyn View, call: &Call, parameter: &Parameter
 }
 
 /// Each ancestor, with and without its trailing slash. See [`Ssm::check_path`], which also authorizes watches.
-fn reads_by_path(call: &Call, name: &str) -> Vec<Check> {
+fn reads_by_path(call: &Call, name: &str, by_name: &Check) -> Vec<Check> {
+    let mut returned = by_name.clone();
+    returned.unfix("ssm:Recursive");
+    let returned = Arc::new(returned);
+
     let ancestors = name.match_indices('/').filter(|(at, _)| *at > 0).flat_map(|(at, _)| [&name[..at], &name[..=at]]);
 
     let mut reads = Vec::new();
@@ -170,6 +175,7 @@ fn reads_by_path(call: &Call, name: &str) -> Vec<Check> {
             let mut read = Check::new("ssm:GetParametersByPath", &given, &[]);
             read.fix("ssm:Recursive", one(recursive));
             read.reach = if recursive { Reach::Descendants } else { Reach::Children };
+            read.returned = Some(returned.clone());
             read.is_private = true;
             read.unless_denied = (given != bare).then_some(bare);
             reads.push(read);

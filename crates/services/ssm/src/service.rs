@@ -1,12 +1,12 @@
 //! The state that all operations of Parameter Store share, and how they find and authorize a parameter.
 
 use crate::catalogue::{Catalogue, NoCatalogue};
-use crate::parameter_name::ParameterName;
+use crate::parameter_name::{ParameterName, arn_of};
 use crate::path::ParameterPath;
 use crate::public_parameter::WithPublic;
 use crate::tables::{self, ParameterRecord};
-use crate::{SsmError, sharing};
-use access::policy::PolicyKind;
+use crate::{SsmError, bypass, sharing};
+use access::policy::{PolicyKind, reads_parameters};
 use access::{Denied, ResourcePolicy};
 use kms::Kms;
 use operation::{Call, Conditions, Host, Permit, Resource, ResourceArn, one, tag};
@@ -55,26 +55,47 @@ impl Ssm {
 
     /// Rejects a caller who may not list the parameters below a path. Like AWS, it asks for the path as it was given:
     /// `parameter/app/*` in a policy covers `/app/`, but not `/app`. A Deny of `parameter/app` holds for both.
+    ///
+    /// `returned` are the parameters whose values the call returns.
     pub(crate) fn check_path(
         &self,
         view: &dyn View,
         call: &Call,
         path: &ParameterPath,
         recursive: bool,
+        returned: &[ParameterRecord],
     ) -> Result<(), SsmError> {
         let action = "ssm:GetParametersByPath";
         let conditions = |key: &str| if key == "ssm:Recursive" { one(recursive) } else { None };
         let [given, bare] = path.arns(&call.region, &call.caller.account);
-        self.check(view, call, action, &given, Conditions::of(&conditions))?;
+        let denied_read = |resource: Resource<'_>| self.denied_read(view, call, resource, Conditions::of(&conditions));
+        let find = || returned.iter().find_map(|parameter| with_resource(call, parameter, denied_read));
 
-        // The path without its slash needs no Allow. If it is explicitly denied, the second check produces the error.
-        let has_trailing_slash = given.as_str() != bare.as_str();
-        if has_trailing_slash
-            && self.host.denies(view, call, action, Resource::untagged(&bare), Conditions::of(&conditions))
-        {
-            self.check(view, call, action, &bare, Conditions::of(&conditions))?;
-        }
-        Ok(())
+        let check = |conditions: Conditions<'_>| {
+            self.host.check(view, call, action, Resource::untagged(&given), conditions)?;
+
+            // The path without its slash needs no Allow. If it is explicitly denied, the second check produces the error.
+            let has_trailing_slash = given.as_str() != bare.as_str();
+            if has_trailing_slash && self.host.denies(view, call, action, Resource::untagged(&bare), conditions) {
+                self.host.check(view, call, action, Resource::untagged(&bare), conditions)?;
+            }
+            Ok(())
+        };
+        Ok(bypass::authorize(Conditions::of(&conditions), find, check)?)
+    }
+
+    /// Rejects a caller who may not do `action` to a parameter or to the reference of a secret, which changes nothing.
+    pub(crate) fn check_named(
+        &self,
+        view: &dyn View,
+        call: &Call,
+        action: &'static str,
+        resource: Resource<'_>,
+    ) -> Result<(), Denied> {
+        let find = || reads_parameters(action).then(|| self.denied_read(view, call, resource, Conditions::NONE))?;
+        bypass::authorize(Conditions::NONE, find, |conditions| {
+            self.host.check(view, call, action, resource, conditions)
+        })
     }
 
     /// The parameter, if it exists and the caller may read it by `action`.
@@ -86,7 +107,7 @@ impl Ssm {
         account: &AccountId,
         name: &ParameterName,
     ) -> Result<Option<ParameterRecord>, SsmError> {
-        let check = |resource: Resource<'_>| self.host.check(view, call, action, resource, Conditions::NONE);
+        let check = |resource: Resource<'_>| self.check_named(view, call, action, resource);
         let (parameter, ()) = resolve(view, call, action, account, name, check)?;
         Ok(parameter)
     }
@@ -118,6 +139,24 @@ impl Ssm {
         resolve(view, call, action, account, name, permit)
     }
 
+    /// As [`Self::permitted_parameter`], for a write that can remove a guard from a parameter of the caller's account. `find` names a
+    /// guard that stops the caller, and that the write would remove.
+    pub(crate) fn permitted_write(
+        &self,
+        view: &dyn View,
+        call: &Call,
+        action: &'static str,
+        name: &ParameterName,
+        conditions: Conditions<'_>,
+        find: impl Fn(&ParameterRecord) -> Option<String> + Send + Sync,
+    ) -> Result<(Option<ParameterRecord>, Permit), SsmError> {
+        let account = &call.caller.account;
+        let find = || find(&tables::parameter(view, account, name.as_str())?);
+        resolve(view, call, action, account, name, |resource| {
+            bypass::authorize(conditions, find, |conditions| self.host.permit(view, call, action, resource, conditions))
+        })
+    }
+
     /// Decides on a command and proposes it; see [`Host::change`].
     pub(crate) async fn change<C: Command>(
         &self,
@@ -132,6 +171,17 @@ impl Ssm {
 ///
 /// <https://docs.aws.amazon.com/systems-manager/latest/userguide/parameter-store-shared-parameters.html#sharing-permissions>
 const ACTIONS_ACROSS_ACCOUNTS: [&str; 3] = ["ssm:GetParameter", "ssm:GetParameterHistory", "ssm:GetParameters"];
+
+/// Calls `ask` with what policies see of a stored parameter of the caller's account.
+pub(crate) fn with_resource<T>(call: &Call, parameter: &ParameterRecord, ask: impl FnOnce(Resource<'_>) -> T) -> T {
+    let arn = arn_of(&call.region, &call.caller.account, &parameter.name);
+    let tag = |key: &str| tag::values(&parameter.tags, key);
+    ask(Resource { policy: policy_of(parameter), tag: &tag, ..Resource::untagged(&arn) })
+}
+
+fn policy_of(parameter: &ParameterRecord) -> Option<ResourcePolicy<'_>> {
+    parameter.policy.as_ref().map(|policy| ResourcePolicy { kind: PolicyKind::Resource, text: &policy.text })
+}
 
 /// Finds a parameter, and checks whether the caller may do `action`. A rejection does not reveal whether another account
 /// has the parameter.
@@ -149,8 +199,7 @@ fn resolve<T>(
 
     let arn = name.arn(&call.region, account);
     let tag = |key: &str| tag::values(&parameter.as_ref()?.tags, key);
-    let policy = parameter.as_ref().and_then(|parameter| parameter.policy.as_ref());
-    let policy = policy.map(|policy| ResourcePolicy { kind: PolicyKind::Resource, text: &policy.text });
+    let policy = parameter.as_ref().and_then(policy_of);
 
     // Shares apply to other accounts only.
     let shared = if parameter.is_some() && !is_own_account {

@@ -54,7 +54,8 @@ impl PathWatcher {
     }
 
     fn authorize(&self, view: &dyn View, call: &Call) -> Result<(), SsmError> {
-        self.ssm.check_path(view, call, &self.path, self.recursive)
+        // A watch returns names, and no values.
+        self.ssm.check_path(view, call, &self.path, self.recursive, &[])
     }
 
     fn topics(&self, call: &Call) -> Vec<Topic> {

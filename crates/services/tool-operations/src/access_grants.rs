@@ -242,12 +242,13 @@ fn parse_grantee(message: v1::Grantee) -> Result<Grantee, Fault> {
 
 pub(crate) fn public_grant(attached: AttachedGrant) -> v1::AccessGrant {
     let message = v1::AccessGrant::default().with_principal(attached.principal).with_policy_arn(attached.policy);
-    let Some(Recognized { grant, reader, region }) = attached.recognized else { return message.with_access("unknown") };
+    let Some(Recognized { grant, form, region }) = attached.recognized else { return message.with_access("unknown") };
     message
         .with_access(grant.permission.name())
         .with_path(grant.scope.name())
         .with_region(region)
-        .with_console(reader == Reader::Console)
+        .with_console(form.reader == Reader::Console)
+        .with_binds_denies(form.binds_denies)
 }
 
 fn public_access(access: Access) -> v1::Access {

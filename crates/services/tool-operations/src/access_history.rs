@@ -5,6 +5,7 @@
 use crate::access_review::{Reviewed, in_turn};
 use crate::limits::{HISTORY_BATCH_RECORDS, HISTORY_PAGE_RECORDS_MAX, HISTORY_PAGE_TIME, HISTORY_PAGE_VALUES};
 use crate::runtime::LOG_TARGET;
+use access_grants::LOST_RECORDS;
 use access_history::{AGE_SECONDS_MAX, Activity, History, Record, Search, Source, Stored, Term, ValueKind};
 use audit_trail::{Hole, Place, Prefilter, Query, describe_deletion};
 use fair_share::Pool;
@@ -14,7 +15,7 @@ use proto::access_review::v1::{
     CreatedCredential, GetAccessHistoryRequest, GetAccessHistoryResponse, IssuedSession, KnownValue,
 };
 use serde::{Deserialize, Serialize};
-use state_machine::{AccountId, View};
+use state_machine::{AccountId, View, account, cluster};
 use std::collections::BTreeSet;
 use std::fmt::Display;
 use std::sync::Arc;
@@ -82,8 +83,7 @@ impl Histories {
         let view = host.read().await?;
         host.check_any(&*view, call, ACTION)?;
         let mut history = self.compare(&*view, call, activity);
-        // `lockstep access offboard` looks for the beginning of this text.
-        history.warnings.extend(losses.iter().map(|loss| format!("the history may be incomplete: {loss}")));
+        history.warnings.extend(losses.iter().map(|loss| format!("{LOST_RECORDS}: {loss}")));
 
         if !cursor.is_complete {
             let token = host.vault.seal_token(&scope, &serde_json::to_vec(&cursor).map_err(internal)?);
@@ -100,9 +100,21 @@ impl Histories {
 
         // Some older records can outlast a deletion, such as an operator's.
         let since = cursor.deleted_until.map_or(cursor.oldest, |until| cursor.oldest.max(until + 1));
-        history.warnings.extend(cursor.deleted_until.map(|until| describe_deletion(account, until)));
+        let deletion = cursor.deleted_until.map(|until| describe_deletion(account, until));
+        history.warnings.extend(deletion.map(|deletion| format!("{LOST_RECORDS}: {deletion}")));
         let since = jiff::Timestamp::from_second(since).map_err(internal)?;
-        Ok(public_history(history).with_records_since(since.to_string()))
+        let covers_account = self.covers_account(&*view, call);
+        Ok(public_history(history).with_records_since(since.to_string()).with_covers_account(covers_account))
+    }
+
+    /// True if the account is younger than the records that a search reads. Its oldest record cannot tell: it may have been idle.
+    fn covers_account(&self, view: &dyn View, call: &Call) -> bool {
+        let kept_seconds = ((self.services.audit_days)() * 24 * 3_600).min(AGE_SECONDS_MAX.cast_unsigned());
+        match account::record(view, call.caller.account.as_str()).created_at {
+            // A development cluster has accounts that nobody has created.
+            0 => cluster::is_dev(view),
+            created_at => created_at + kept_seconds * 1_000 > call.time(view).as_millis(),
+        }
     }
 
     async fn begin(&self, call: &Call, name: &str) -> Result<Cursor, Fault> {
@@ -185,7 +197,11 @@ fn prefilter(terms: Vec<Term>) -> Prefilter {
     for term in terms {
         match term {
             // A name can be the end of a string, such as of an ARN, so only its closing quote is kept.
-            Term::Name(name) => substrings.push(quoted(&name).split_off(1)),
+            Term::Name(name) => {
+                let end = quoted(&name).split_off(1);
+                prefilter.caseless_substrings.push(end.clone());
+                substrings.push(end);
+            }
             Term::Id(id) => {
                 substrings.extend(["principalId", "originId"].map(|member| format!(r#""{member}":{}"#, quoted(&id))))
             }
@@ -231,6 +247,7 @@ fn public_history(history: History) -> GetAccessHistoryResponse {
 
     GetAccessHistoryResponse::default()
         .with_calls(history.calls.cast_signed())
+        .with_has_sign_in(history.has_sign_in)
         .with_user_ids(history.user_ids)
         .with_values(values)
         .with_credentials(credentials)

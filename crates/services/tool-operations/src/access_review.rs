@@ -23,6 +23,10 @@ use state_machine::{AccountId, View};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+/// What no plan covers.
+const NOT_PLANNED: [&str; 2] =
+    ["roles that it can assume", "values of other accounts and Regions, except for replica secrets in other Regions"];
+
 /// What the reviews of one Region read.
 #[derive(Clone)]
 pub struct Reviewed {
@@ -36,6 +40,8 @@ pub struct Reviewed {
     pub ssm: Arc<Ssm>,
     /// The audit records that GetAccessHistory searches.
     pub trails: Arc<dyn Trails>,
+    /// The days for which this node's configuration keeps them.
+    pub audit_days: Arc<dyn Fn() -> u64 + Send + Sync>,
     /// Each page of such a search counts as a call of LookupEvents.
     pub rates: Arc<Rates>,
     /// Has the threads on which reviews run.
@@ -237,7 +243,7 @@ impl Reviews {
         let identity = self.iam.planned_identity(views.home, call, request.principal(), attached, detached)?;
 
         let planner = Planner::new(&identity, !request.omit_possible());
-        let mut response = PlanAccessResponse::default().with_not_checked(["roles that it can assume".to_owned()]);
+        let mut response = PlanAccessResponse::default().with_not_checked(NOT_PLANNED.map(str::to_owned));
         if purpose == Purpose::Write {
             response.not_checked.push("KMS keys".to_owned());
         }
@@ -254,6 +260,9 @@ impl Reviews {
 
             let mut patterns = Ssm::review_patterns(call, scope, purpose);
             patterns.extend(SecretsManager::review_patterns(call, scope, purpose));
+            if !request.omit_possible() && !unknown.iter().any(|permission| permission == SecretsManager::LIST_ACTION) {
+                patterns.extend(self.services.secrets.review_other_regions(views.region, call, scope, purpose)?);
+            }
             let within = |target: Target| target.within(views.organizations);
             let patterns: Vec<Target> = patterns.into_iter().map(within).collect();
             let plan = planner.plan(&patterns, stored.into_iter().flatten().map(within)).map_err(|TooLarge| {

@@ -11,7 +11,7 @@ use fair_share::Pool;
 use iam::Iam;
 use operation::{Call, Details, Fault, Handlers, Operations as _};
 use proto::access_review::v1::{AccessGrant, DeniedAction, GetOwnAccessRequest, GetOwnAccessResponse};
-use state_machine::{AccountId, View};
+use state_machine::{AccountId, View, feature_level};
 use std::sync::Arc;
 
 struct OwnAccess {
@@ -47,11 +47,13 @@ async fn get_own_access(
 
         // No authorization runs here, so check separately that the credential is still valid.
         access::credential_stands(&**own.iam.identities(), &*home, &call.caller)?;
-        let Some(identity) = own.iam.own_identity(&*home, &call) else { return Ok(GetOwnAccessResponse::default()) };
+        let binds_denies = feature_level::of(&*region) >= feature_level::BINDING_GRANTS;
+        let response = GetOwnAccessResponse::default().with_grants_bind_denies(binds_denies);
+        let Some(identity) = own.iam.own_identity(&*home, &call) else { return Ok(response) };
 
         let denied = own.denied(&*region, &call, &identity, &actions, request.resource.as_deref().unwrap_or("*"));
         let grants = if request.list_grants() { grants_of(&identity) } else { Vec::new() };
-        Ok(GetOwnAccessResponse::default().with_denied(denied).with_grants(grants))
+        Ok(response.with_denied(denied).with_grants(grants))
     };
     in_turn(&*runtime, &queue, account, work).await
 }

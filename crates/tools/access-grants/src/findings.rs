@@ -1,9 +1,9 @@
 //! What `grant` concludes from the node's plan: a Deny that the grant would bypass, and warnings.
 
-use crate::account::Account;
 use crate::plan::{self, Change, NoPlan};
-use crate::policy::{EXCLUDED_KEYS, Policy};
+use crate::policy::{EXCLUDED_KEYS, Form};
 use crate::scope::{Grant, Permission};
+use access::policy::BYPASSES_DENY;
 use anyhow::{Result, bail};
 use proto::access_review::v1::{Access, ScopePlan};
 use std::collections::{BTreeSet, HashMap};
@@ -14,18 +14,19 @@ const REPLACING_ACTIONS: [&str; 3] =
 
 #[derive(Default)]
 pub(crate) struct Findings {
+    /// The node keeps the grant from bypassing a Deny on a parameter, so nothing has to be predicted for those.
+    binds_denies: bool,
     /// Describes a Deny that the grant bypasses.
     pub bypass: Option<String>,
     pub warnings: Vec<String>,
 }
 
 impl Findings {
-    /// Plans the attachment of the grant's `policy`. Fails if a retry or a narrower path could give the missing plan.
-    pub async fn of(account: &Account, principal: &str, grant: &Grant, policy: &Policy) -> Result<Self> {
+    /// Plans the change that attaches a grant. Fails if a retry or a narrower path could give the missing plan.
+    pub async fn of(change: &Change<'_>, grant: &Grant, form: Form) -> Result<Self> {
         let path = grant.scope.name();
-        let change = Change { account, principal, attached: Some(policy), detached: &[] };
         let cannot_tell = |cause: &str| format!("cannot tell whether the grant of {path} bypasses a Deny: {cause}");
-        let mut findings = Self::default();
+        let mut findings = Self { binds_denies: form.binds_denies, ..Self::default() };
 
         // A write grant allows reads too.
         for permission in BTreeSet::from([Permission::Read, grant.permission]) {
@@ -46,7 +47,7 @@ impl Findings {
             if let Some(cause) = plan::gap(&plan) {
                 findings.warn(cannot_tell(&cause));
             } else if plan.value_count() == 0 {
-                findings.warn(matches_nothing(path, account.region()));
+                findings.warn(matches_nothing(path, change.account.region()));
             }
         }
         Ok(findings)
@@ -59,6 +60,16 @@ impl Findings {
     }
 
     fn add_read_bypasses(&mut self, plan: &ScopePlan) {
+        if self.binds_denies {
+            if let Some(denied) = plan.bypassed_denies.first() {
+                self.warn(format!(
+                    "another policy or an older grant allows GetParametersByPath, which bypasses the Deny on {}",
+                    denied.resource()
+                ));
+            }
+            return;
+        }
+
         for denied in &plan.bypassed_denies {
             let how =
                 "GetParametersByPath returns everything below a path. Grant narrower paths, or move the parameter";
@@ -69,7 +80,10 @@ impl Findings {
     /// Finds the values that the identity may not put, but could replace by another action in the same request.
     fn add_write_bypasses(&mut self, plan: &ScopePlan) {
         let denied: HashMap<&str, &Access> = obstacles(plan).map(|denied| (denied.resource(), denied)).collect();
-        for other in plan.possible.iter().filter(|other| REPLACING_ACTIONS.contains(&other.action())) {
+        let binds_denies = self.binds_denies;
+        let can_replace =
+            |action: &str| REPLACING_ACTIONS.contains(&action) && !(binds_denies && action.starts_with("ssm:"));
+        for other in plan.possible.iter().filter(|other| can_replace(other.action())) {
             let Some(denied) = denied.get(other.resource()) else { continue };
             if denied.depends_on.is_empty() || !conditions(denied).is_subset(&conditions(other)) {
                 let how = format!(
@@ -115,7 +129,12 @@ impl Findings {
             let is_blocked =
                 |action: &str| obstacles(plan).any(|one| one.action() == action && one.depends_on.is_empty());
             if is_blocked("ssm:GetParameter") && !is_blocked("ssm:GetParametersByPath") {
-                self.warn(format!("GetParametersByPath may still return every parameter below {path}"));
+                self.warn(match self.binds_denies {
+                    true => format!(
+                        "a read of all of {path} fails if it meets a denied parameter. It passes a boundary that only omits one"
+                    ),
+                    false => format!("GetParametersByPath may still return every parameter below {path}"),
+                });
             }
         }
 
@@ -133,7 +152,7 @@ fn obstacles(plan: &ScopePlan) -> impl Iterator<Item = &Access> {
 
 /// What a call depends on, besides the conditions of the grant itself.
 fn conditions(access: &Access) -> BTreeSet<&str> {
-    let is_own = |key: &str| EXCLUDED_KEYS.iter().any(|own| own.eq_ignore_ascii_case(key));
+    let is_own = |key: &str| EXCLUDED_KEYS.iter().chain(&[BYPASSES_DENY]).any(|own| own.eq_ignore_ascii_case(key));
     access.depends_on.iter().map(String::as_str).filter(|key| !is_own(key)).collect()
 }
 

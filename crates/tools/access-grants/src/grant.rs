@@ -2,11 +2,16 @@
 
 use crate::account::Account;
 use crate::findings::Findings;
-use crate::policy::{Policy, Reader};
+use crate::plan::Change;
+use crate::policy::{Form, Policy, Reader};
 use crate::scope::Grant;
 use crate::subject::Subject;
 use anyhow::{Context as _, Result, ensure};
+use proto::access_review::v1::GetOwnAccessRequest;
 use std::collections::BTreeSet;
+
+const UNBOUND: &str =
+    "until every node of this Region is upgraded, a grant can bypass a Deny that is added later. Then grant again";
 
 /// The changes that give a subject some grants.
 pub struct GrantPlan<'a> {
@@ -38,34 +43,48 @@ impl<'a> GrantPlan<'a> {
             Some(arn) => (arn, Vec::new()),
             None => (subject.planned_arn(account).await?, vec![Step::CreateSubject]),
         };
-        let policies = grants.iter().map(|grant| Policy::new(account, grant, reader)).collect();
-        let mut plan = Self { account, subject, arn, subject_exists, policies, steps, warnings: Vec::new() };
+        let form = Form { reader, binds_denies: can_bind_denies(account).await.context("nothing was changed")? };
+        let policies = grants.iter().map(|grant| Policy::new(account, grant, form)).collect();
+        let warnings = if form.binds_denies { Vec::new() } else { vec![UNBOUND.to_owned()] };
 
+        let mut plan = Self { account, subject, arn, subject_exists, policies, steps, warnings };
         for grant in grants {
-            let policy = Policy::new(account, grant, reader);
-            let wider = Policy::new(account, grant, Reader::Console);
-            let findings = Findings::of(account, &plan.arn, grant, &policy).await.context("nothing was changed")?;
-            if let Some(bypass) = findings.bypass {
-                // Failing would not end a bypass that exists already.
-                let is_granted = attached.contains(&policy.arn) || attached.contains(&wider.arn);
-                ensure!(is_granted, "nothing was changed: {bypass}");
-                plan.warnings.push(bypass);
-            }
-            plan.warnings.extend(findings.warnings);
-
-            if !policy.exists(account).await? {
-                plan.steps.push(Step::CreatePolicy(Policy::new(account, grant, reader)));
-            }
-            if !attached.contains(&policy.arn) {
-                plan.steps.push(Step::Attach(policy));
-            }
-
-            // A grant without the console narrows an earlier one. The reverse detaches nothing, or two concurrent grants could leave none.
-            if reader == Reader::Program && attached.contains(&wider.arn) && wider.exists(account).await? {
-                plan.steps.push(Step::Detach(wider));
-            }
+            plan.add(grant, form, &attached).await?;
         }
         Ok(plan)
+    }
+
+    /// Adds the steps and warnings of one grant. `attached` has the ARNs of the subject's grants.
+    async fn add(&mut self, grant: &Grant, form: Form, attached: &BTreeSet<String>) -> Result<()> {
+        let account = self.account;
+        let policy = Policy::new(account, grant, form);
+        let mut is_granted = false;
+        let mut replaced = Vec::new();
+        for other_form in Form::ALL {
+            let other = Policy::new(account, grant, other_form);
+            is_granted |= attached.contains(&other.arn);
+            if attached.contains(&other.arn) && form.replaces(other_form) && other.exists(account).await? {
+                replaced.push(other);
+            }
+        }
+
+        let change = Change { account, principal: &self.arn, attached: Some(&policy), detached: &replaced };
+        let findings = Findings::of(&change, grant, form).await.context("nothing was changed")?;
+        if let Some(bypass) = findings.bypass {
+            // Failing would not end a bypass that exists already.
+            ensure!(is_granted, "nothing was changed: {bypass}");
+            self.warnings.push(bypass);
+        }
+        self.warnings.extend(findings.warnings);
+
+        if !policy.exists(account).await? {
+            self.steps.push(Step::CreatePolicy(Policy::new(account, grant, form)));
+        }
+        if !attached.contains(&policy.arn) {
+            self.steps.push(Step::Attach(policy));
+        }
+        self.steps.extend(replaced.into_iter().map(Step::Detach));
+        Ok(())
     }
 
     /// The missing changes, for people. Empty if the subject has the grants already.
@@ -79,6 +98,14 @@ impl<'a> GrantPlan<'a> {
             step.apply(self.account, self.subject).await.with_context(|| describe_failure(&self.changes(), index))?;
         }
         Ok(())
+    }
+}
+
+/// False while a node of the Region would deny every call under such a grant.
+async fn can_bind_denies(account: &Account) -> Result<bool> {
+    match account.call(&GetOwnAccessRequest::default()).await {
+        Err(error) if error.is("UnknownOperation") => Ok(false),
+        response => Ok(response?.grants_bind_denies()),
     }
 }
 
@@ -118,7 +145,7 @@ pub fn describe_failure(changes: &[String], failed: usize) -> String {
 
 /// An access key has all rights of its user, but it is meant for a program that needs only these grants.
 pub async fn warn_of_other_rights(account: &Account, subject: &Subject, grants: &BTreeSet<Grant>) -> Option<String> {
-    let arns_of = |grant| [Reader::Program, Reader::Console].map(|reader| Policy::new(account, grant, reader).arn);
+    let arns_of = |grant| Form::ALL.map(|form| Policy::new(account, grant, form).arn);
     let own: BTreeSet<String> = grants.iter().flat_map(arns_of).collect();
     match subject.other_rights(account, &own).await {
         Ok(rights) if rights.is_empty() => None,

@@ -8,7 +8,7 @@ use proto::access_review::v1::{
     CreatedCredential, GetAccessHistoryRequest, GetAccessHistoryResponse, IssuedSession, KnownValue,
 };
 
-/// The beginning of the warning about lost records. Nodes use the same one.
+/// The beginning of the warning about lost records. Nodes of every release use the same one.
 pub const LOST_RECORDS: &str = "the history may be incomplete";
 
 /// The history of a person in the caller's account and Region. `progress` is told the number of calls found so far.
@@ -28,7 +28,7 @@ pub async fn search_history(account: &Account, person: &str, progress: impl Fn(u
 /// An empty history more often means a mistyped name than an idle person.
 pub fn warn_if_empty(mut history: History, person: &str) -> History {
     if history.calls == 0 {
-        history.warnings.insert(format!("no record names {person}. Check the spelling and its case"));
+        history.warnings.insert(format!("no record names {person}. Check the spelling"));
     }
     history
 }
@@ -36,6 +36,8 @@ pub fn warn_if_empty(mut history: History, person: &str) -> History {
 fn parse_page(response: GetAccessHistoryResponse) -> Result<History> {
     Ok(History {
         calls: response.calls().try_into()?,
+        has_sign_in: response.has_sign_in(),
+        covers_account: response.covers_account,
         records_since: response.records_since.unwrap_or_default(),
         user_ids: response.user_ids.into_iter().collect(),
         values: response.values.into_iter().map(parse_row).collect::<Result<_>>()?,

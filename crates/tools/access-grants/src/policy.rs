@@ -5,6 +5,7 @@
 
 use crate::account::Account;
 use crate::scope::{Grant, Permission, Scope};
+use access::policy::BYPASSES_DENY;
 use anyhow::{Context as _, Result, ensure};
 use api::required;
 use proto::iam::v1::{CreatePolicyRequest, GetPolicyRequest, GetPolicyVersionRequest};
@@ -38,13 +39,38 @@ pub enum Reader {
     Console,
 }
 
+/// One of the policies that a grant can have.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub struct Form {
+    /// Whether it also lets the console list names.
+    pub reader: Reader,
+    /// True if it allows no call on parameters that would bypass a Deny. Releases up to 0.4.0 neither create nor enforce that.
+    pub binds_denies: bool,
+}
+
+impl Form {
+    pub(crate) const ALL: [Self; 4] = [
+        Self { reader: Reader::Program, binds_denies: true },
+        Self { reader: Reader::Console, binds_denies: true },
+        Self { reader: Reader::Program, binds_denies: false },
+        Self { reader: Reader::Console, binds_denies: false },
+    ];
+
+    /// True if a grant in this form detaches the other one. A grant without the console narrows an earlier one. The reverse detaches
+    /// nothing, or two concurrent grants could leave none.
+    pub(crate) fn replaces(self, other: Self) -> bool {
+        let narrows = self.reader == Reader::Program && other.reader == Reader::Console;
+        if self.binds_denies == other.binds_denies { narrows } else { self.binds_denies }
+    }
+}
+
 /// What a stored policy grants.
 #[derive(Clone)]
 pub struct Recognized {
     /// The scope and the permission.
     pub grant: Grant,
-    /// Whether it also lets the console list names.
-    pub reader: Reader,
+    /// Which of its policies this is.
+    pub form: Form,
     /// The Region of the values.
     pub region: String,
 }
@@ -68,24 +94,21 @@ struct Place<'a> {
 }
 
 impl Policy {
-    pub(crate) fn new(account: &Account, grant: &Grant, reader: Reader) -> Self {
-        Self::at(
-            &Place { partition: &account.partition, account: &account.id, region: account.region() },
-            grant,
-            reader,
-        )
+    pub(crate) fn new(account: &Account, grant: &Grant, form: Form) -> Self {
+        Self::at(&Place { partition: &account.partition, account: &account.id, region: account.region() }, grant, form)
     }
 
-    fn at(place: &Place<'_>, grant: &Grant, reader: Reader) -> Self {
-        let verb = match (grant.permission, reader) {
+    fn at(place: &Place<'_>, grant: &Grant, form: Form) -> Self {
+        let verb = match (grant.permission, form.reader) {
             (Permission::Read, Reader::Program) => "read",
             (Permission::Read, Reader::Console) => "browse",
             (Permission::Write, Reader::Program) => "write",
             (Permission::Write, Reader::Console) => "edit",
         };
-        let name = unique_name(&format!("{verb} {}", grant.scope.name()), place.region);
+        let qualifier = if form.binds_denies { &format!("{} binding", place.region) } else { place.region };
+        let name = unique_name(&format!("{verb} {}", grant.scope.name()), qualifier);
         let arn = format!("arn:{}:iam::{}:policy{IAM_PATH}{name}", place.partition, place.account);
-        Self { name, arn, document: document(place, grant, reader) }
+        Self { name, arn, document: document(place, grant, form) }
     }
 
     /// `None` unless `grant` would create exactly this policy.
@@ -100,11 +123,11 @@ impl Policy {
         let scope = Scope::parse(name, "the policy").ok()?;
 
         for permission in [Permission::Read, Permission::Write] {
-            for reader in [Reader::Program, Reader::Console] {
+            for form in Form::ALL {
                 let grant = Grant { scope: scope.clone(), permission };
-                let policy = Self::at(&place, &grant, reader);
+                let policy = Self::at(&place, &grant, form);
                 if policy.arn == arn && policy.document == *document {
-                    return Some(Recognized { grant, reader, region: region.to_owned() });
+                    return Some(Recognized { grant, form, region: region.to_owned() });
                 }
             }
         }
@@ -141,7 +164,7 @@ impl Policy {
 }
 
 /// Stored policies are compared with this document. A release that changes it needs new names, and must still revoke the old.
-fn document(place: &Place<'_>, grant: &Grant, reader: Reader) -> Value {
+fn document(place: &Place<'_>, grant: &Grant, form: Form) -> Value {
     let Place { partition, account, region } = place;
     let mut statements = Vec::new();
     for service in services(grant).into_iter().filter(|service| !service.resources.is_empty()) {
@@ -151,7 +174,7 @@ fn document(place: &Place<'_>, grant: &Grant, reader: Reader) -> Value {
             .map(|resource| format!("arn:{partition}:{}:{region}:{account}:{resource}", service.name));
         let arns: Vec<String> = arns.collect();
         let mut actions = service.read_actions.to_vec();
-        if reader == Reader::Console {
+        if form.reader == Reader::Console {
             actions.push(service.history_action);
             // IAM cannot limit a list to a path.
             statements.push(json!({
@@ -161,16 +184,24 @@ fn document(place: &Place<'_>, grant: &Grant, reader: Reader) -> Value {
                 "Condition": {"StringEquals": {"aws:RequestedRegion": region}},
             }));
         }
-        statements.push(json!({"Effect": "Allow", "Action": actions, "Resource": arns}));
+
+        let is_bound = form.binds_denies && service.supplies_bypass_key;
+        let allow = |actions: &[&str], excluded_key: Option<&str>| {
+            let mut statement = json!({"Effect": "Allow", "Action": actions, "Resource": arns});
+            if let Some(key) = excluded_key {
+                statement["Condition"]["Null"] = json!({key: "true"});
+            }
+            if is_bound {
+                statement["Condition"]["Bool"] = json!({BYPASSES_DENY: "false"});
+            }
+            statement
+        };
+        statements.push(allow(&actions, None));
 
         let mut key_actions = json!("kms:Decrypt");
         if grant.permission == Permission::Write {
             key_actions = json!(service.write_key_actions);
-            for Writes { actions, excluded_key } in service.writes {
-                let condition = json!({"Null": {(*excluded_key): "true"}});
-                statements
-                    .push(json!({"Effect": "Allow", "Action": actions, "Resource": arns, "Condition": condition}));
-            }
+            statements.extend(service.writes.iter().map(|writes| allow(writes.actions, Some(writes.excluded_key))));
         }
 
         // Any key, so that a value can move to another one. The conditions limit it to these values.
@@ -195,6 +226,8 @@ struct Service {
     history_action: &'static str,
     list_action: &'static str,
     context_key: &'static str,
+    /// True if its calls have [`BYPASSES_DENY`].
+    supplies_bypass_key: bool,
     /// None of them changes tags or resource policies, on which a Deny can depend.
     writes: &'static [Writes],
     write_key_actions: &'static [&'static str],
@@ -222,6 +255,7 @@ fn services(Grant { scope, permission }: &Grant) -> [Service; 2] {
             history_action: "ssm:GetParameterHistory",
             list_action: "ssm:DescribeParameters",
             context_key: "kms:EncryptionContext:PARAMETER_ARN",
+            supplies_bypass_key: true,
             // DeleteParameters would bypass a Deny of DeleteParameter.
             writes: &[Writes {
                 actions: &["ssm:PutParameter", "ssm:DeleteParameter"],
@@ -236,6 +270,7 @@ fn services(Grant { scope, permission }: &Grant) -> [Service; 2] {
             history_action: "secretsmanager:ListSecretVersionIds",
             list_action: "secretsmanager:ListSecrets",
             context_key: "kms:EncryptionContext:SecretARN",
+            supplies_bypass_key: false,
             writes: &[
                 Writes {
                     actions: &[
@@ -271,6 +306,26 @@ pub(crate) fn decode(encoded: &str) -> Result<Value> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn each_form_is_recognized_and_fits_into_a_managed_policy() {
+        let place = Place { partition: "aws-us-gov", account: "111122223333", region: "us-gov-northeast-1" };
+        for (permission, length) in [(Permission::Read, 512), (Permission::Write, 160)] {
+            let grant = Grant::parse(&format!("/{}", "a".repeat(length - 1)), permission, "path").unwrap();
+            for form in Form::ALL {
+                let policy = Policy::at(&place, &grant, form);
+                assert!(policy.document.to_string().len() <= 6_144);
+                assert!(Policy::recognize(&policy.arn, &policy.document).is_some_and(|known| known.form == form));
+            }
+        }
+    }
+
+    #[test]
+    fn no_two_forms_replace_each_other() {
+        for form in Form::ALL {
+            assert!(Form::ALL.iter().all(|other| !(form.replaces(*other) && other.replaces(form))));
+        }
+    }
 
     #[test]
     fn names_are_stable_distinct_and_short() {

@@ -2,7 +2,7 @@
 
 use crate::account::Account;
 use crate::plan::{self, Change, NoPlan, Planned};
-use crate::policy::{Policy, Reader};
+use crate::policy::{Form, Policy};
 use crate::scope::{Grant, Permission, Scope};
 use crate::subject::Subject;
 use anyhow::{Context as _, Result, bail, ensure};
@@ -99,7 +99,7 @@ impl Remaining {
     }
 }
 
-/// Fails unless the plan covers every value, because only then does an empty list mean that nothing remains.
+/// Fails unless the plan covers every value, because an empty list would hide the others.
 async fn complete_plan(change: &Change<'_>, scope: &Scope, permission: Permission) -> Result<Planned> {
     let cause = match change.plan(scope, permission).await {
         Ok(planned) => match plan::gap(&planned.scope) {
@@ -120,8 +120,8 @@ async fn granted_policies(account: &Account, subject: &Subject, grants: &BTreeSe
     let mut policies = Vec::new();
     for grant in grants {
         let count_before = policies.len();
-        for reader in [Reader::Program, Reader::Console] {
-            let policy = Policy::new(account, grant, reader);
+        for form in Form::ALL {
+            let policy = Policy::new(account, grant, form);
             if attached.contains(&policy.arn) && policy.exists(account).await? {
                 policies.push(policy);
             }

@@ -51,6 +51,8 @@ impl Activity {
     pub fn into_history(self, mut look_up: impl FnMut(ValueKind, &str, &[&str]) -> Stored) -> History {
         let mut history = self.history;
         Session::deduplicate(&mut history.sessions);
+        history.credentials.sort();
+        history.credentials.dedup();
         for (arn, uses) in self.values {
             let stored = look_up(uses.kind, &arn, &uses.versions());
             if let Stored::Unknown(cause) = &stored {
@@ -78,12 +80,9 @@ impl Activity {
         if attribution == Attribution::Certain && !has_origin {
             self.history.sessions.extend(Session::of_caller(record));
         }
-        if record.has_failed() {
-            return;
-        }
 
         let person = &self.person;
-        if let Some(session) = Session::of(record, has_origin) {
+        if let Some(session) = Session::of(record, has_origin).filter(|_| !record.has_failed()) {
             let role = &session.role;
             if account_of(role) != self.account {
                 self.history
@@ -95,7 +94,7 @@ impl Activity {
 
         if let Some(credential) = Credential::of(record) {
             let user = &credential.owner;
-            let is_own = user == person || user == text(&record.identity()["userName"]);
+            let is_own = user.eq_ignore_ascii_case(person) || user == text(&record.identity()["userName"]);
             if credential.kind == CredentialKind::AccessKey && !is_own {
                 let created = if attribution == Attribution::Certain { "created" } else { "may have created" };
                 self.history.warnings.insert(format!(

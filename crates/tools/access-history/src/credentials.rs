@@ -3,6 +3,7 @@
 use crate::Record;
 use crate::limits::SESSION_SECONDS_MAX;
 use crate::record::text;
+use access::Aftermath;
 use jiff::Timestamp;
 use jiff::civil::DateTime;
 use jiff::tz::Offset;
@@ -32,7 +33,7 @@ pub enum CredentialKind {
     Certificate,
     /// The id of a grant, and the ARN of its KMS key.
     KeyGrant,
-    /// The name of an operation, and the ARN of its resource.
+    /// The name of another operation that can leave access behind, and the ARN of its resource.
     #[serde(other)]
     Other,
 }
@@ -63,33 +64,36 @@ pub struct Session {
 }
 
 impl Credential {
-    /// The credential of a successful call.
+    /// What a call may have left behind.
     pub(crate) fn of(record: &Record) -> Option<Self> {
         let response = record.response();
         let resource = record.resources().next().unwrap_or_default();
         let credential = |kind, id: &str, owner: &str| Some(Self { kind, id: id.to_owned(), owner: owner.to_owned() });
 
-        match record.operation() {
+        let operation = record.operation();
+        let is_lasting = match access::aftermath(record.service(), operation) {
+            Some(aftermath) => aftermath == Aftermath::Lasting,
+            // Such as an operation of a later release.
+            None => !record.is_read_only(),
+        };
+        if !is_lasting || (record.has_failed() && !record.may_have_succeeded()) {
+            return None;
+        }
+
+        match operation {
+            _ if record.has_failed() => credential(CredentialKind::Other, operation, resource),
             "CreateAccessKey" => {
                 let key = &response["accessKey"];
                 credential(CredentialKind::AccessKey, text(&key["accessKeyId"]), text(&key["userName"]))
             }
             // Certificate Manager keeps the private key of what it requests for a caller.
-            "IssueCertificate" if record.identity()["invokedBy"] != "acm.amazonaws.com" => {
-                credential(CredentialKind::Certificate, text(&response["certificateArn"]), resource)
-            }
+            "IssueCertificate" if record.identity()["invokedBy"] == "acm.amazonaws.com" => None,
+            "IssueCertificate" => credential(CredentialKind::Certificate, text(&response["certificateArn"]), resource),
             "ExportCertificate" | "FollowCertificate" | "ImportCertificate" => {
                 credential(CredentialKind::Certificate, resource, "")
             }
             "CreateGrant" => credential(CredentialKind::KeyGrant, text(&response["grantId"]), resource),
-            operation @ ("CreateOpenIDConnectProvider"
-            | "CreateServiceSpecificCredential"
-            | "CreateTrustAnchor"
-            | "GetAcmeExternalAccountBindingCredentials"
-            | "ImportKeyMaterial"
-            | "PutSignInProvider"
-            | "UpdateTrustAnchor") => credential(CredentialKind::Other, operation, resource),
-            _ => None,
+            _ => credential(CredentialKind::Other, operation, resource),
         }
     }
 }

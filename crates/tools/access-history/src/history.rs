@@ -10,6 +10,10 @@ use std::collections::{BTreeMap, BTreeSet};
 pub struct History {
     /// The time of one of the account's oldest records, in ISO 8601. Only the last page has it.
     pub records_since: String,
+    /// True if none of the account's records has expired. Only the last page of a node of release 0.5.0 or later says.
+    pub covers_account: Option<bool>,
+    /// True if some calls began with a sign-in, a web identity or a client certificate.
+    pub has_sign_in: bool,
     /// The number of the person's records.
     pub calls: u64,
     /// The unique id of each IAM user who has or had the person's name.
@@ -50,8 +54,21 @@ impl History {
     pub fn of_pages(pages: impl IntoIterator<Item = Self>) -> Self {
         let mut whole = Self::default();
         let mut rows: BTreeMap<String, Row> = BTreeMap::new();
-        for Self { records_since, calls, user_ids, values, credentials, sessions, warnings } in pages {
+        for page in pages {
+            let Self {
+                records_since,
+                covers_account,
+                has_sign_in,
+                calls,
+                user_ids,
+                values,
+                credentials,
+                sessions,
+                warnings,
+            } = page;
             whole.records_since = records_since;
+            whole.covers_account = covers_account;
+            whole.has_sign_in |= has_sign_in;
             whole.calls += calls;
             whole.user_ids.extend(user_ids);
             whole.credentials.extend(credentials);

@@ -52,12 +52,27 @@ impl Record {
         text(&self.json["eventName"])
     }
 
+    /// The name of the service in signatures.
+    pub(crate) fn service(&self) -> &str {
+        text(&self.json["eventSource"]).trim_end_matches(".amazonaws.com")
+    }
+
+    pub(crate) fn is_read_only(&self) -> bool {
+        self.json["readOnly"] == true
+    }
+
+    /// True if the call has failed without learning whether its change was committed.
+    pub(crate) fn may_have_succeeded(&self) -> bool {
+        let code = text(&self.json["errorCode"]);
+        code.starts_with("ServiceUnavailable") || code.starts_with("Internal")
+    }
+
     pub(crate) fn has_failed(&self) -> bool {
         self.json["errorCode"].is_string()
     }
 
     pub(crate) fn changes_a_stack(&self) -> bool {
-        self.json["eventSource"] == "cloudformation.amazonaws.com" && self.json["readOnly"] != true
+        self.service() == "cloudformation" && !self.is_read_only()
     }
 
     pub(crate) fn resources(&self) -> impl Iterator<Item = &str> {

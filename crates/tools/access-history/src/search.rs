@@ -41,7 +41,7 @@ pub enum Source {
 /// Something that a round searches for. The source may return more records than have it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Term {
-    /// A caller's name, as LookupEvents has it. In the trails also an origin with this name.
+    /// A caller's name, as LookupEvents has it. In the trails also an origin with this name, and both in any case.
     Name(String),
     /// A `principalId` or `originId`.
     Id(String),
@@ -164,8 +164,12 @@ impl Search {
             }
         }
 
+        let is_web_identity = record.identity()["type"] == "WebIdentityUser";
+        let has_person_as_origin = record.origin().is_some_and(|origin| origin.starts_with(PERSON_PREFIX));
+        activity.history.has_sign_in |= is_web_identity || has_person_as_origin;
+
         // Somebody who signs in can get another name at the provider, and keeps the subject.
-        if record.identity()["type"] == "WebIdentityUser" && self.source == Source::Trails {
+        if is_web_identity && self.source == Source::Trails {
             let subject = record.response()["subjectFromWebIdentityToken"].as_str();
             self.next.ids.extend(subject.map(|subject| format!("{PERSON_PREFIX}{subject}")));
             self.next.ids.extend(record.identity()["principalId"].as_str().map(str::to_owned));
@@ -208,8 +212,9 @@ impl Selection {
         is_possible.then_some(Attribution::Possible)
     }
 
+    /// IAM and revocations ignore the case of names.
     fn has_name(&self, name: &str, record: &Record) -> bool {
-        self.names.get(name).is_some_and(|until| record.time().as_second() <= *until)
+        self.names.iter().any(|(own, until)| own.eq_ignore_ascii_case(name) && record.time().as_second() <= *until)
     }
 
     fn has_origin_of(&self, record: &Record, source: Source) -> bool {

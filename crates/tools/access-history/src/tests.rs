@@ -41,6 +41,27 @@ fn has(record: &Record, term: &Term) -> bool {
     }
 }
 
+#[test]
+fn a_change_is_listed_unless_it_is_harmless_or_known_to_have_failed() {
+    for (operation, members, is_listed) in [
+        ("PutRolePolicy", json!({}), true),
+        ("UpdateRoleDescription", json!({}), false),
+        ("PutRolePolicy", json!({"errorCode": "AccessDenied"}), false),
+        ("PutRolePolicy", json!({"errorCode": "ServiceUnavailableException"}), true),
+        ("OfALaterRelease", json!({}), true),
+        ("GetOfALaterRelease", json!({"readOnly": true}), false),
+    ] {
+        let mut members = members;
+        members["eventSource"] = json!("iam.amazonaws.com");
+        let record = call(0, user("ann", "AIDA1"), operation, members.clone());
+        assert_eq!(
+            history(&[record], Source::Trails, 0).credentials.len(),
+            usize::from(is_listed),
+            "{operation} {members}"
+        );
+    }
+}
+
 /// Ann's history, with a page for each record, if the version in use was written in `in_use_since`.
 fn history(records: &[Record], source: Source, in_use_since: i64) -> History {
     let mut search = Search::new(Person { names: ["ann".to_owned()].into(), id: None }, source);

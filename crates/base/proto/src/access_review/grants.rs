@@ -29,6 +29,7 @@ static OWN_RESPONSE: Message = Message {
     members: &[
         Member::list("Denied", 1, Kind::Structure(&DENIED), Length::any()).written_empty(),
         Member::list("Grants", 2, Kind::Structure(&GRANT), Length::any()).written_empty(),
+        Member::one("GrantsBindDenies", 3, Kind::Truth),
     ],
 };
 
@@ -48,6 +49,7 @@ static GRANT: Message = Message {
         Member::one("Path", 4, TEXT),
         Member::one("Region", 5, TEXT),
         Member::one("Console", 6, Kind::Truth),
+        Member::one("BindsDenies", 7, Kind::Truth),
     ],
 };
 

@@ -29,6 +29,8 @@ static RESPONSE: Message = Message {
         Member::list("Warnings", 6, TEXT, Length::any()).written_empty(),
         Member::one("RecordsSince", 7, TEXT),
         Member::one("NextToken", 8, TEXT).hidden(),
+        Member::one("HasSignIn", 9, Kind::Truth),
+        Member::one("CoversAccount", 10, Kind::Truth),
     ],
 };
 

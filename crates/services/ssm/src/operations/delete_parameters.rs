@@ -67,7 +67,8 @@ fn permit(
 ) -> Result<Permit, SsmError> {
     let mut permit: Option<Permit> = None;
     for name in names {
-        let next = ssm.permit_parameter(view, call, action, name, Conditions::NONE)?;
+        let lost_guard = |existing: &tables::ParameterRecord| ssm.denied_guard(view, call, existing);
+        let (_, next) = ssm.permitted_write(view, call, action, name, Conditions::NONE, lost_guard)?;
         // One permit stands for all. They differ only in whether they depend on the resource, as a policy about tags
         // does, so keep such a permit if there is one.
         if !permit.as_ref().is_some_and(Permit::depends_on_resource) {

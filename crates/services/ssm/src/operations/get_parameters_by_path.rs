@@ -21,7 +21,8 @@ pub(crate) async fn run(
     let recursive = request.recursive.unwrap_or_default();
     let account = &call.caller.account;
     let view = ssm.read(&call).await?;
-    let path_permit = ssm.permit_path(&view, &call, &path, recursive)?;
+    // A caller without any permission must not start a scan, or learn anything from its errors.
+    ssm.check_path(&view, &call, &path, recursive, &[])?;
 
     // A page token is valid only for a request with the same `scope`.
     let depth = if recursive { "all" } else { "one" };
@@ -35,9 +36,7 @@ pub(crate) async fn run(
 
     let decrypted = request.with_decryption.unwrap_or_default();
     let mut response = GetParametersByPathResponse::default();
-    for parameter in parameters {
-        // As in AWS, the permission on the path covers every parameter below it.
-        let permit = path_permit.below(&parameter);
+    for (parameter, permit) in ssm.permit_path(&view, &call, &path, recursive, parameters)? {
         call.details.add_resource(permit.arn());
         // Selects the version: the one with a label of the filters, or else the newest.
         let found = filters.select_version(&view, account, parameter);

@@ -148,8 +148,11 @@ impl ValidRequest {
     fn resolve(&self, ssm: &Ssm, view: &dyn View, call: &Call) -> Result<ResolvedRequest, SsmError> {
         let account = &call.caller.account;
         let conditions = |key: &str| self.condition(key);
+        let lost_key = |existing: &ParameterRecord| {
+            self.may_replace_key(call, existing).then(|| ssm.denied_key(view, call, existing))?
+        };
         let (parameter, permit) =
-            ssm.permitted_parameter(view, call, "ssm:PutParameter", account, &self.name, Conditions::of(&conditions))?;
+            ssm.permitted_write(view, call, "ssm:PutParameter", &self.name, Conditions::of(&conditions), lost_key)?;
         if !self.tags.is_empty() {
             ssm.permit_parameter(view, call, "ssm:AddTagsToResource", &self.name, Conditions::of(&conditions))
                 .map(drop)?;
@@ -207,6 +210,15 @@ impl ValidRequest {
         });
         let intelligent = requested == RequestedTier::Intelligent;
         Ok(ResolvedRequest { permit, r#type, key, advanced, intelligent, default_tier, awaits_image, inherited })
+    }
+
+    /// True unless the new version inherits the key of the existing one.
+    fn may_replace_key(&self, call: &Call, existing: &ParameterRecord) -> bool {
+        let existing_key = inherited_key(existing.newest.as_ref());
+        let names_other_key = self.key_id.as_deref().is_some_and(|key_id| key_id != existing_key);
+        let is_plain = self.r#type.is_some_and(|r#type| r#type != ParameterType::SecureString);
+        let is_rollback = call.precondition.as_ref().is_some_and(|condition| condition.restored_version.is_some());
+        self.overwrite && (names_other_key || is_plain || is_rollback)
     }
 
     /// Returns the key that the request names, or that a rollback needs.

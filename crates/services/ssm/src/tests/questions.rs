@@ -34,6 +34,7 @@ fn authorization_requests_name_action_resource_and_condition_keys() {
         ssm:GetParameter arn:aws:ssm:us-east-1:111122223333:parameter/a/b aws:ResourceTag/team=x
         kms:Decrypt arn:aws:kms:us-east-1:111122223333:key/<key id> kms:ViaService=ssm.us-east-1.amazonaws.com
         ssm:GetParametersByPath arn:aws:ssm:us-east-1:111122223333:parameter/a ssm:Recursive=true
+        ssm:GetParametersByPath arn:aws:ssm:us-east-1:111122223333:parameter/a ssm:Recursive=true
         ssm:PutParameter arn:aws:ssm:us-east-1:111122223333:parameter/a/b aws:ResourceTag/team=x ssm:Overwrite=true
         kms:Encrypt arn:aws:kms:us-east-1:111122223333:key/<key id> kms:ViaService=ssm.us-east-1.amazonaws.com
         ssm:RemoveTagsFromResource arn:aws:ssm:us-east-1:111122223333:parameter/a/b aws:ResourceTag/team=x aws:TagKeys=team

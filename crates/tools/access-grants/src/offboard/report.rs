@@ -5,7 +5,7 @@ use crate::account::Account;
 use access_history::{History, Row, State};
 use serde::Serialize;
 use serde_json::json;
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashMap};
 use std::fmt::Display;
 
 const NOT_CHECKED: [&str; 7] = [
@@ -13,7 +13,7 @@ const NOT_CHECKED: [&str; 7] = [
     "other accounts: the person's identities there, and what their sessions read or created there",
     "calls before the oldest audit record, and sessions from release 0.3.0 or older that no record shows",
     "calls and sessions by credentials that the person created for others, or was given",
-    "policies and resource shares that the person changed: `lockstep access who` lists the readers of a value",
+    "whether a change of the person has left access behind: `lockstep access who` lists the readers of a value",
     "whether a new version has another password, and whether one that was replaced by hand still works",
     "the identity provider, and the person's access to the nodes' machines",
 ];
@@ -146,9 +146,23 @@ impl Report {
 
     /// Adds the values that the person knows, and the limits of that knowledge.
     pub(super) fn add_history(&mut self, history: History) {
+        let mut name_counts: HashMap<(&str, &str), usize> = HashMap::new();
         for value in &history.values {
-            let id = format!("{}:{}", value.kind, value.name);
+            *name_counts.entry((&value.kind, &value.name)).or_default() += 1;
+        }
+
+        for value in &history.values {
+            // A deleted secret has the name of its successor. Accepting one must not accept the other.
+            let is_unique = name_counts[&(value.kind.as_str(), value.name.as_str())] == 1;
+            let id = format!("{}:{}", value.kind, if is_unique { &value.name } else { &value.arn });
             match value.state {
+                State::Unknown if value.kind == "secret" => {
+                    self.add(Finding::unknown(
+                        Kind::Value,
+                        &id,
+                        "rotate it, and replace any member that a rotation copies",
+                    ));
+                }
                 State::Current => self.add(Finding::valid(Kind::Value, &id, "rotate it")),
                 State::Unknown => self.add(Finding::unknown(Kind::Value, &id, "rotate it")),
                 State::NotFound => self.add(Finding::unknown(Kind::Value, &id, "deleted, but it may still be in use")),
@@ -163,6 +177,21 @@ impl Report {
         self.values = Some(history.values);
         self.records_since = Some(history.records_since);
         self.warnings.extend(history.warnings);
+    }
+
+    /// Says what a run without errors has done and covered. It cannot know that no access remains.
+    pub fn summary(&self) -> String {
+        let Self { person, account, region, .. } = self;
+        let done = match self.dry_run {
+            true => format!("Read the keys and grants of {person}, and changed nothing."),
+            false => format!("Ended the keys, sessions and grants of {person}, and read the keys and grants back."),
+        };
+        let since = self.records_since.as_deref().unwrap_or("an unknown time");
+        let accepted = self.findings.iter().filter(|finding| finding.accepted).count();
+        format!(
+            "{done} Searched the records of account {account} in {region} since {since}. Open findings: {}. Accepted: {accepted}.",
+            self.remaining
+        )
     }
 
     pub(super) fn warn_of_unmatched_ids(&mut self) {

@@ -94,7 +94,7 @@ async fn review_other_regions(account: &Account, report: &mut Report) {
     }
 }
 
-/// Adds the accounts and the time in which the person is known to have had access, and which the history does not cover.
+/// Adds the accounts and the time in which the person can have had access, and which the history does not cover.
 fn review_gaps(account: &Account, person: &Person, history: &History, report: &mut Report) {
     let owners: BTreeSet<_> = history.sessions.iter().filter_map(|session| session.role.split(':').nth(4)).collect();
     for owner in owners.into_iter().filter(|owner| *owner != account.id) {
@@ -104,14 +104,41 @@ fn review_gaps(account: &Account, person: &Person, history: &History, report: &m
         report.add(Finding::unknown(Kind::OtherAccount, owner, advice));
     }
 
-    let since = history.records_since.parse().unwrap_or(Timestamp::MAX);
-    if let Some(created_at) = person.created_at().filter(|created_at| *created_at < since) {
-        let advice = format!("the user dates from {created_at}, before the oldest record. Rotate what it could read");
-        report.add(Finding::unknown(Kind::MissingRecords, "records", advice));
-    } else if history.warnings.iter().any(|warning| warning.starts_with(LOST_RECORDS)) {
-        let advice = "audit records are lost: see the warning. Rotate what the person could read then";
+    if let Some(cause) = missing_records(person, history) {
+        let advice = format!("{cause}. Rotate what the person could read then");
         report.add(Finding::unknown(Kind::MissingRecords, "records", advice));
     }
+    if history.covers_account.is_none() {
+        report.warn("an older node does not list the policies, shares and replicas that the person changed".to_owned());
+    }
+}
+
+/// Why some records of the person's time are missing, or may be.
+fn missing_records(person: &Person, history: &History) -> Option<String> {
+    let since = history.records_since.parse().unwrap_or(Timestamp::MAX);
+    if let Some(created_at) = person.created_at().filter(|created_at| *created_at < since) {
+        return Some(format!("the user dates from {created_at}, before the oldest record"));
+    }
+    if history.warnings.iter().any(|warning| warning.starts_with(LOST_RECORDS)) {
+        return Some("audit records are lost: see the warning".to_owned());
+    }
+
+    // Only an IAM user that still exists has a known beginning. Any other identity can be as old as the account.
+    let has_other_users = history.user_ids.iter().any(|id| person.user_id() != Some(id.as_str()));
+    if person.created_at().is_some() && !has_other_users && !may_sign_in(person, history) {
+        return None;
+    }
+    match history.covers_account {
+        Some(true) => None,
+        Some(false) => Some("the account is older than its audit records".to_owned()),
+        None => Some("an older node cannot tell whether the account is older than its audit records".to_owned()),
+    }
+}
+
+/// True unless all that is known of the person is an IAM user.
+fn may_sign_in(person: &Person, history: &History) -> bool {
+    let is_user = person.user_id().is_some() || !history.user_ids.is_empty();
+    person.is_signed_in || history.has_sign_in || !is_user
 }
 
 /// Adds the identities of that name which cannot be ended here.
@@ -123,8 +150,7 @@ fn review_other_identities(person: &Person, identities: &Identities, history: &H
         report.add(Finding::unknown(Kind::RenamedUser, user.user_id(), advice));
     }
 
-    let is_user = person.user_id().is_some() || !history.user_ids.is_empty();
-    if person.is_signed_in || !is_user {
+    if may_sign_in(person, history) {
         let advice =
             "disable the person at the provider, or revoke their certificate. Until then they get new sessions";
         report.add(Finding::unknown(Kind::SignIn, "provider", advice));

@@ -224,12 +224,14 @@ pub(crate) fn start(
     let acmpca = acmpca.with_retention_days(move || reloadable.get().limits.expired_certificate_days);
     let acmpca = Arc::new(acmpca.with_meter(cloudwatch.clone()));
     let tool_runtime: Arc<dyn Runtime> = Arc::new(ToolRuntime::new(gateway.clone(), member.clock.clone()));
+    let reloadable = live.clone();
     let reviewed = Reviewed {
         host: host.clone(),
         kms: kms.clone(),
         secrets: secrets.clone(),
         ssm: ssm.clone(),
         trails: Arc::new(Records::of(member)),
+        audit_days: Arc::new(move || reloadable.get().limits.audit_days),
         rates: member.rates.clone(),
         runtime: tool_runtime.clone(),
     };

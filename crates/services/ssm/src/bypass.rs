@@ -1,0 +1,67 @@
+//! Supplies the condition key [`BYPASSES_DENY`], with which the policies of `lockstep access grant` stop at every Deny.
+//!
+//! The key is computed from the view of the authorization, and only if a statement asks for it. So it also covers a Deny or a
+//! parameter that is younger than the grant.
+
+use crate::secure_string::context;
+use crate::service::with_resource;
+use crate::tables::{ParameterRecord, ParameterType};
+use crate::{Ssm, parameter_name};
+use access::Denied;
+use access::policy::{BINDING_READS, BYPASSES_DENY};
+use operation::{Call, Conditions, Resource, one};
+use state_machine::View;
+use std::sync::OnceLock;
+
+/// Authorizes a call with `conditions` and the key. `find` says which Deny the call would bypass, and that ends the error's message.
+pub(crate) fn authorize<T>(
+    conditions: Conditions<'_>,
+    find: impl Fn() -> Option<String> + Send + Sync,
+    decide: impl FnOnce(Conditions<'_>) -> Result<T, Denied>,
+) -> Result<T, Denied> {
+    let bypassed = OnceLock::new();
+    let lookup = |key: &str| match key {
+        BYPASSES_DENY => one(bypassed.get_or_init(&find).is_some()),
+        _ => conditions.get(key),
+    };
+    decide(Conditions::of(&lookup)).map_err(|denied| match bypassed.get() {
+        Some(Some(cause)) => denied.caused_by(&format!("an access grant bypasses no Deny, and {cause}")),
+        _ => denied,
+    })
+}
+
+impl Ssm {
+    /// Names a Deny that binds all reads of a parameter.
+    pub(crate) fn denied_read(
+        &self,
+        view: &dyn View,
+        call: &Call,
+        parameter: Resource<'_>,
+        conditions: Conditions<'_>,
+    ) -> Option<String> {
+        let action =
+            BINDING_READS.into_iter().find(|read| self.host.denies(view, call, read, parameter, conditions))?;
+        Some(format!("{action} is explicitly denied on {}", parameter.arn))
+    }
+
+    /// Says that the caller may not decrypt with the key that the next version of a parameter inherits. Whoever replaces that key can
+    /// read the values that others write afterwards.
+    pub(crate) fn denied_key(&self, view: &dyn View, call: &Call, parameter: &ParameterRecord) -> Option<String> {
+        let version = parameter.newest.as_ref().filter(|version| version.r#type() == ParameterType::SecureString)?;
+        let arn = parameter_name::arn_of(&call.region, &call.caller.account, &parameter.name);
+        let may_decrypt = self.kms.may_decrypt(view, &call.through("ssm", 0), &version.key_id, &context(&arn));
+        (!may_decrypt).then(|| "the parameter would lose a key with which you may not decrypt".to_owned())
+    }
+
+    /// Names a guard of a parameter that stops the caller. One that is deleted and created again has lost its tags, policy and key.
+    pub(crate) fn denied_guard(&self, view: &dyn View, call: &Call, parameter: &ParameterRecord) -> Option<String> {
+        let overwrite = |key: &str| one(true).filter(|_| key == "ssm:Overwrite");
+        let denied_call = with_resource(call, parameter, |resource| {
+            if self.host.denies(view, call, "ssm:PutParameter", resource, Conditions::of(&overwrite)) {
+                return Some(format!("ssm:PutParameter is explicitly denied on {}", resource.arn));
+            }
+            self.denied_read(view, call, resource, Conditions::NONE)
+        });
+        denied_call.or_else(|| self.denied_key(view, call, parameter))
+    }
+}
