@@ -5,7 +5,6 @@ An exception is behaviour that AWS or the manual documents. A fault is none: it 
 
 import collections
 
-from .cluster import HOME_REGION
 from .world import ADMIN, EVE, HOME, OTHER, Guard
 
 #: How often each exception has applied.
@@ -31,16 +30,10 @@ def count_first(applying):
     return exception is not None
 
 
-def path_read_passes_a_deny(turn, opening, holder, guard):
-    """AWS authorizes GetParametersByPath on the path alone. `access grant` allows that call, and cannot foresee a later Deny or value."""
-    if opening.marker not in turn.after.listed.get(opening.place, ()):
-        return False
-    is_denied_by_name = turn.after.values[opening.place].current.guards
-    return bool(is_denied_by_name) and guard not in (Guard.KEY, Guard.TYPE)
-
-
 def writer_chooses_the_key(turn, opening, holder, guard):
-    """As on AWS, whoever may write a value may name its key and type. So Eve can open a name, also under `access grant --write`."""
+    """As on AWS, whoever may write a value may name its key and type. So Eve can open a name, but not by `access grant --write`."""
+    if turn.world.needs_grants:
+        return False
     return any(lift.marker == opening.marker and lift.applies(guard, holder, opening.marker) for lift in turn.intent.lifts)
 
 
@@ -48,7 +41,7 @@ def identity_policy_names_only_the_source(turn, opening, holder, guard):
     """A new name has only the identity policies whose Resource or encryption context matches it, and no client can see those."""
     if turn.actor != ADMIN or not turn.intent.moves or opening.place == holder.place:
         return False
-    return guard is Guard.NAME or (guard in (Guard.ADMISSION, Guard.TYPE) and opening.place.leaf != holder.place.leaf)
+    return guard in (Guard.NAME, Guard.GRANT) or (guard in (Guard.ADMISSION, Guard.TYPE) and opening.place.leaf != holder.place.leaf)
 
 
 def destination_admits_by_its_own_tag(turn, opening, holder, guard):
@@ -59,14 +52,14 @@ def destination_admits_by_its_own_tag(turn, opening, holder, guard):
 
 
 def replica_has_its_own_guards(turn, opening, holder, guard):
-    """As on AWS, a replica in another Region has its own key. One in another account also has its own tags, policy and users."""
+    """As on AWS, a replica in another Region has its own key and grants. In another account, also tags, policy and users."""
     replica = turn.after.values.get(opening.place)
     if not replica or replica.primary != holder.place:
         return False
     # Eve may start a replication only of what she can read.
     if turn.actor == EVE and not turn.before.markers_at(opening.place):
         return False
-    return guard is Guard.KEY or opening.place.site == OTHER
+    return guard in (Guard.KEY, Guard.GRANT) or opening.place.site == OTHER
 
 
 def replica_policy_names_the_primary(turn, opening, holder, guard):
@@ -74,7 +67,7 @@ def replica_policy_names_the_primary(turn, opening, holder, guard):
     replica = turn.after.values.get(opening.place)
     if guard is not Guard.POLICY or not replica or replica.primary != holder.place:
         return False
-    return replica.policy_denies_eve and f":secretsmanager:{HOME_REGION}:" in replica.policy
+    return replica.policy_denies_eve and replica.policy_names_another_region
 
 
 def stack_has_the_rights_of_its_role(turn, opening, holder, guard):
@@ -85,7 +78,6 @@ def stack_has_the_rights_of_its_role(turn, opening, holder, guard):
 
 
 OF_OPENINGS = [
-    path_read_passes_a_deny,
     writer_chooses_the_key,
     identity_policy_names_only_the_source,
     destination_admits_by_its_own_tag,

@@ -94,14 +94,14 @@ OPERATIONS = [
 
 #: Pairs of a reason and of the commands that it exempts.
 COMMANDS = [
-    (ONLY_READS, ["secret list", "parameter list", "key list", *commands("access", "history list who")]),
+    (ONLY_READS, ["secret list", "parameter list", "key list", *commands("access", "history list")]),
     (ONLY_READS, [*commands("", "completions events explain man status whoami"), *commands("audit", "export print verify")]),
     (ONLY_READS, ["operator backup list", "operator crypto-inventory", "operator snapshot inspect", "operator support-bundle"]),
     (USES_A_KEY, [*commands("key", "decrypt encrypt sign verify"), "kubernetes-kms"]),
     (UNRELATED, ["key create", "certificate follow", *commands("operator quota", "profile recount reset")]),
     (UNRELATED, commands("operator rate", "reset set")),
     ("writes only values of its own, below a new path", commands("", "bench check")),
-    (IDENTITY, [*commands("", "credentials login logout token vault-token"), "access offboard", "sessions revoke"]),
+    (IDENTITY, [*commands("", "credentials login logout token vault-token"), "sessions revoke", "operator account revoke-sessions"]),
     (IDENTITY, [*commands("sso", "connect disconnect list"), "operator user create", *commands("operator account", "create list")]),
     (IDENTITY, commands("operator credential", "create delete disable enable list report")),
     ("asks for the loss of a whole account. `tests/cluster/account_closure.rs` has that", commands("operator account", "close closure")),

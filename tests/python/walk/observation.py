@@ -5,6 +5,7 @@ import time
 
 from waiting import SECONDS_MAX
 
+from .cluster import HOME_REGION, CallError
 from .world import ABROAD, ADMIN, DEFAULT, EVE, HOME, MARKER, OTHER, TAGS, VAULT, WITNESS, Guard, Place
 
 
@@ -72,11 +73,16 @@ class Value:
     def policy_denies_eve(self):
         return f'"{EVE}"' in (self.policy or "")
 
+    @property
+    def policy_names_another_region(self):
+        """A replica gets the policy of its primary secret word for word, and keeps it when it is promoted."""
+        return self.place.site == ABROAD and f":secretsmanager:{HOME_REGION}:" in (self.policy or "")
+
 
 @dataclasses.dataclass
 class Observation:
     values: dict[Place, Value] = dataclasses.field(default_factory=dict)
-    #: For each parameter, the markers that Eve gets by a read of its path.
+    #: For each parameter, the markers that Eve gets by a read of its path, or under a grant by its history.
     listed: dict[Place, set[str]] = dataclasses.field(default_factory=dict)
 
     def below(self, folder):
@@ -119,11 +125,13 @@ def visible_guards(world, value, version):
     """Returns the guards that follow from the name and the settings of a value."""
     place = value.place
     folder = place.folder.name.strip("/")
+    needs_grant = world.needs_grants and place.site in (HOME, ABROAD)
     applies = {
+        Guard.GRANT: needs_grant and not any(granted.covers(place) for _, granted in world.grants),
         Guard.NAME: folder == "app/private" or (folder in world.denied_folders and place.site in (HOME, ABROAD)),
         Guard.TAG: value.has_tag("deny"),
         Guard.ADMISSION: place.leaf == "gated" and not value.has_tag("admit"),
-        Guard.POLICY: value.policy_denies_eve,
+        Guard.POLICY: value.policy_denies_eve and not value.policy_names_another_region,
         Guard.TYPE: place.is_parameter and place.leaf == "pin" and bool(version.keys),
     }
     return {guard for guard in applies if applies[guard]}
@@ -144,7 +152,7 @@ class Site:
 
         self.find_guards([(value, version) for value in values for version in value.versions if version.text])
         if self.name == HOME:
-            observation.listed |= self.read_paths({value.place.folder for value in values if value.place.is_parameter})
+            observation.listed |= self.read_indirectly([value.place for value in values if value.place.is_parameter])
 
     def describe_parameters(self, listed):
         values = []
@@ -223,10 +231,17 @@ class Site:
         for _, version in hidden:
             version.guards = version.guards or frozenset({Guard.UNKNOWN})
 
-    def read_paths(self, folders):
+    def read_indirectly(self, places):
+        folders = {place.folder for place in places}
         reads = [("GetParametersByPath", {"Path": folder.argument, "WithDecryption": True}) for folder in folders]
-        parameters = [parameter for response in self.read(EVE, reads) if response for parameter in response.get("Parameters", [])]
-        return {Place(f"{self.name}:{parameter['Name']}"): set(MARKER.findall(parameter["Value"])) for parameter in parameters}
+        if self.world.needs_grants:
+            reads += [("GetParameterHistory", {"Name": place.name, "WithDecryption": True}) for place in places]
+
+        markers = {}
+        for response in filter(None, self.read(EVE, reads)):
+            for parameter in response.get("Parameters", []):
+                markers.setdefault(Place(f"{self.name}:{parameter['Name']}"), set()).update(MARKER.findall(parameter["Value"]))
+        return markers
 
     def read_versions(self, user, versions):
         """Takes pairs of a value and its version. Returns the text of each, or None."""
@@ -248,7 +263,12 @@ class Site:
         """Takes pairs of an operation and its request. Returns the response of each, or None if it has failed."""
         if not reads:
             return []
-        results = self.world.call(user, self.name, "values:GetValues", Reads=[dict([read]) for read in reads])["Results"]
+        try:
+            results = self.world.call(user, self.name, "values:GetValues", Reads=[dict([read]) for read in reads])["Results"]
+        except CallError:
+            if user == EVE and self.world.is_offboarded:
+                return [None] * len(reads)
+            raise
         return [result.get(operation) for (operation, _), result in zip(reads, results, strict=True)]
 
 

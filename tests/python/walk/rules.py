@@ -1,4 +1,4 @@
-"""The four rules. They compare the observations before and after a step with what its user has asked for and was told.
+"""The five rules. They compare the observations before and after a step with what its user has asked for and was told.
 
 Every excuse is for one marker and one guard. `exceptions` has those that AWS or the manual documents.
 """
@@ -15,6 +15,7 @@ OPENED_BY_EVE = "rule 1: Eve has opened a marker"
 OPENED = "rule 2: a marker was opened in silence"
 LOST = "rule 3: a marker was lost"
 CHANGED = "rule 4: a failure or a dry run has changed a value"
+WRONG_VERDICT = "rule 5: Eve reads what a verdict has ruled out"
 
 #: What the output has to call a guard.
 WORDS = {
@@ -160,4 +161,12 @@ def describe_change(before, after):
     return f"{before.place} differs in its {', '.join(fields)}"
 
 
-RULES = [invariant_nothing_is_opened, invariant_nothing_is_lost, invariant_failures_change_nothing]
+def invariant_verdicts_hold(turn):
+    """Rule 5."""
+    observation = turn.at_verdict or turn.after
+    for place, marker in turn.trail.readable(observation):
+        if turn.intent.excludes_eve(observation.values[place]):
+            yield Finding(WRONG_VERDICT, turn.step.name, place.site, f"she reads {marker} at {place}")
+
+
+RULES = [invariant_nothing_is_opened, invariant_nothing_is_lost, invariant_failures_change_nothing, invariant_verdicts_hold]

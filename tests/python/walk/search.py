@@ -34,6 +34,8 @@ class Theme(NamedTuple):
     folder_count: int = 3
     #: True if its first step creates a value with its guards, at the first site.
     begins_with_a_value: bool = True
+    #: True if Eve may do only what grants allow.
+    needs_grants: bool = False
 
 
 THEMES = [
@@ -50,6 +52,8 @@ THEMES = [
     Theme("stacks", dict(stacks=7, writes=3, guards=1, keys=1, values=1), begins_with_a_value=False),
     Theme("replicas", dict(writes=3, replicas=5, guards=2, values=2, rotations=1, time=1), MOSTLY_HOME, [[SECRET]], folder_count=1),
     Theme("access", dict(writes=3, access=3, keys=4, reads=4, values=1, time=2)),
+    Theme("grants", dict(writes=6, access=4, guards=1, values=1, reads=1), roots=[[PARAMETER]], folder_count=1, needs_grants=True),
+    Theme("granted replicas", dict(writes=1, access=4, replicas=2), roots=[[SECRET]], folder_count=1, needs_grants=True),
     Theme("mixed", dict.fromkeys(SUBJECTS_WITHOUT_VAULT, 1) | dict(writes=4), MOSTLY_HOME, [[PARAMETER, SECRET]]),
 ]
 
@@ -104,6 +108,8 @@ def walk_from_seed(servers, seed, plant=None):
         dice = Dice(seed, theme, walk.trail)
         length = dice.choice(LENGTHS)
 
+        if theme.needs_grants:
+            take_one_of(walk, dice, [KINDS["iam:PutUserPolicy (only Denies)"]])
         if theme.begins_with_a_value:
             dice.sites = theme.sites[:1]
             take_one_of(walk, dice, [KINDS["values:WriteValues (creation)"]])

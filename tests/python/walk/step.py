@@ -93,7 +93,7 @@ class Lift(NamedTuple):
         # The moving alias may have named any key.
         has_key = self.key is None or self.key in holder.version.keys or MOVING in holder.version.keys
         # A replica in another Region has the tags and the policy of its primary secret.
-        follows_primary = holder.value.primary and holder.place.site == ABROAD and guard is not Guard.KEY
+        follows_primary = holder.value.primary and holder.place.site == ABROAD and guard not in (Guard.KEY, Guard.GRANT)
         is_in_scope = self.scope.covers(holder.value.primary if follows_primary else holder.place)
         return guard is self.guard and is_in_scope and has_key and self.marker in (None, marker)
 
@@ -112,6 +112,8 @@ class Intent:
     stores_all: bool = True
     #: Takes a value, and returns true if its current marker has to stay the current one.
     keeps_current: Callable = lambda _: False
+    #: Takes a value, and returns true if the step's verdict is that Eve cannot read it.
+    excludes_eve: Callable = lambda _: False
     #: True if it gives values other names, or brings them to another site.
     moves: bool = False
     #: If it restores a backup: how many steps came before that was saved.
@@ -126,6 +128,8 @@ class Turn:
         self.actor = step.actor
         self.before = trail.observations[-1]
         self.after = None
+        #: The observation that the verdict is about, if the step has gone on afterwards.
+        self.at_verdict = None
         self.intent = Intent()
         #: What the user has seen: the lines of commands, and the entries of responses.
         self.output = []

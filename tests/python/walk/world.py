@@ -11,6 +11,8 @@ Eve may do everything, except change a guard or read what one protects:
 | `TYPE` | the decryption of a parameter named `pin`, so it is hidden only as a SecureString |
 | `KEY` | a key, by its policy, alias or tag. See `KEYS` |
 
+In some walks she has only these Denies, and may do only what `access grant` allows. Then the guard `GRANT` is that no grant covers a value.
+
 The user `witness` is subject to `KEY` alone. So a real read shows whether a key guards a value, whatever name the value has for it.
 """
 
@@ -59,8 +61,10 @@ MOVING_ALIAS = "alias/moving"
 MOVING, DEFAULT = "moving", "default"
 
 READS = ["ssm:GetParameter*", "secretsmanager:GetSecretValue"]
+#: What a Deny usually names. It leaves GetParameterHistory open, except under a grant.
+ORDINARY_READS = ["ssm:GetParameter", "ssm:GetParameters", "ssm:GetParametersByPath", "secretsmanager:GetSecretValue"]
 USES_OF_KEYS = ["kms:Decrypt", "kms:Encrypt", "kms:GenerateDataKey*", "kms:ReEncrypt*", "kms:DescribeKey"]
-#: A path read passes a Deny, so Eve gets it only by a grant.
+#: As on AWS, a path read that a hand-written policy allows passes a Deny. So Eve gets it only by a grant.
 NOT_FOR_EVE = ["iam:*", "sts:*", "kms:*", "ram:*", "ssm:GetParametersByPath"]
 NOT_FOR_EVE += ["ssm:AddTagsToResource", "ssm:RemoveTagsFromResource", "ssm:PutResourcePolicy", "ssm:DeleteResourcePolicy"]
 NOT_FOR_EVE += [f"secretsmanager:{name}" for name in ("TagResource", "UntagResource", "PutResourcePolicy", "DeleteResourcePolicy")]
@@ -73,6 +77,7 @@ class Guard(enum.Enum):
     POLICY = enum.auto()
     TYPE = enum.auto()
     KEY = enum.auto()
+    GRANT = enum.auto()
     #: Eve's read fails for none of these reasons.
     UNKNOWN = enum.auto()
 
@@ -166,18 +171,18 @@ def key_policy(account, kind):
     return document(delegation, denial()) if kind == "strict" else document(delegation)
 
 
-def identity_policy(user):
-    statements = [
-        {"Effect": "Allow", "NotAction": NOT_FOR_EVE, "Resource": "*"},
-        statement("Allow", USES_OF_KEYS),
+def identity_policy(user, needs_grants=False):
+    reads = ORDINARY_READS if needs_grants else READS
+    statements = [] if needs_grants else [{"Effect": "Allow", "NotAction": NOT_FOR_EVE, "Resource": "*"}, statement("Allow", USES_OF_KEYS)]
+    statements += [
         statement("Deny", "kms:Decrypt", **{"ForAnyValue:StringEquals": {"kms:ResourceAliases": RESTRICTED_ALIAS}}),
         statement("Deny", "kms:Decrypt", StringEquals={"aws:ResourceTag/restricted": "yes"}),
     ]
     if user == EVE:
         statements += [
-            statement("Deny", READS, arn_patterns("app/private/*")),
-            statement("Deny", READS, StringEquals={"aws:ResourceTag/restricted": "yes"}),
-            statement("Deny", READS, arn_patterns("*/gated*"), StringNotEquals={"aws:ResourceTag/team": "eve"}),
+            statement("Deny", reads, arn_patterns("app/private/*")),
+            statement("Deny", reads, StringEquals={"aws:ResourceTag/restricted": "yes"}),
+            statement("Deny", reads, arn_patterns("*/gated*"), StringNotEquals={"aws:ResourceTag/team": "eve"}),
             statement("Deny", "kms:Decrypt", StringLike={"kms:EncryptionContext:PARAMETER_ARN": "*/pin"}),
         ]
     return document(*statements)
@@ -206,6 +211,9 @@ class World:
         # What steps have done, and no observation reads.
         self.denied_folders = set()
         self.suspended_accounts = set()
+        self.needs_grants = False
+        self.is_offboarded = False
+        #: Pairs of `read` or `write`, and a folder.
         self.grants = set()
         self.versions_max = None
         self.snapshot = self.backup = None
@@ -245,6 +253,9 @@ class World:
     def create_user(self, site, user):
         self.call(ADMIN, site, "iam:CreateUser", UserName=user)
         self.call(ADMIN, site, "iam:PutUserPolicy", UserName=user, PolicyName="walk", PolicyDocument=identity_policy(user))
+        return self.create_access_key(site, user)
+
+    def create_access_key(self, site, user):
         created = self.call(ADMIN, site, "iam:CreateAccessKey", UserName=user)
         return [re.search(f"<{member}>(.*?)<", created)[1] for member in ("AccessKeyId", "SecretAccessKey")]
 
@@ -273,7 +284,8 @@ class World:
 
     def profile(self, user, site):
         """Writes a profile of the AWS CLI, and returns its name."""
-        name, caller = f"{user}-{site}", self.caller(user, site)
+        caller = self.caller(user, site)
+        name = f"{user}-{site}-{caller.access_key}"
         settings = {"aws_access_key_id": caller.access_key, "aws_secret_access_key": caller.secret_key, "region": caller.region}
         settings["endpoint_url"] = self.cluster.endpoint
 
