@@ -375,7 +375,7 @@ def test_list_finds_grants_by_path_and_by_identity(path, unique):
     assert by_path == [of_group, (ann, "read", f"/{unique}"), (bob, "write", f"{path}/a")]
     assert listed("--user", ann) == [of_group, (ann, "read", f"/{unique}"), (ann, "read", f"{path}2")]
     row = lockstep("access", "list", "--user", bob).decode().splitlines()[1]
-    assert row.split() == [f"user/{bob}", "write", f"{path}/a", REGION, "false", shared["name"]]
+    assert row.split() == [f"user/{bob}", "write", f"{path}/a", REGION, "false", shared["name"], "true"]
     assert "does not exist" in failure("access", "list", "--user", f"{unique}-missing")
     assert run("access", "list", "--branch", "main").returncode == 2
 

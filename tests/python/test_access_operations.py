@@ -76,7 +76,7 @@ def test_a_grant_and_its_revocation_equal_those_of_the_command(unique, permissio
     assert is_allowed(caller.secrets.PutSecretValue, SecretId=f"{path}/db", SecretString="new") == (permission == "write")
     [listed] = call(ROOT, "ListAccessGrants", Paths=[f"/{unique}"])["Grants"]
     [row] = json.loads(lockstep("access", "list", "--user", unique, "-o", "json"))
-    assert list(listed.values()) == [row[name] for name in ("principal", "policy", "access", "path", "region", "console")]
+    assert list(listed.values()) == [row[name] for name in ("principal", "policy", "access", "path", "region", "console", "binds_denies")]
     assert call(ROOT, "ListAccessGrants", Paths=[f"{path}2"])["Grants"] == []
 
     for is_dry_run in (True, False):
@@ -257,4 +257,4 @@ def test_a_limited_session_does_not_learn_the_rights_of_its_role(unique):
     full = call(session(sts.AssumeRole(RoleArn=role, RoleSessionName="ann")), "GetOwnAccess", **request)
     assert (len(full["Denied"]), [grant["Path"] for grant in full["Grants"]]) == (1, [f"/{unique}"])
     for limited in (sts.AssumeRole(RoleArn=role, RoleSessionName="ann", Policy=policy(GET)), sts.GetFederationToken(Name="ann")):
-        assert call(session(limited), "GetOwnAccess", **request) == {"Denied": [], "Grants": []}
+        assert call(session(limited), "GetOwnAccess", **request) == {"Denied": [], "Grants": [], "GrantsBindDenies": True}

@@ -60,7 +60,7 @@ def path(unique):
     """A folder with the parameters `open` and `admin/key`, and a user without policies."""
     create_user(unique)
     put(f"/{unique}/open", Type="String")
-    put(f"/{unique}/admin/key", Type="SecureString", Tier="Advanced", Tags=[TAG])
+    put(f"/{unique}/admin/key", Type="String", Tier="Advanced", Tags=[TAG])
     return f"/{unique}"
 
 
@@ -105,7 +105,7 @@ def test_no_command_takes_half_of_a_folder_for_the_whole(path, unique):
     own = credentials(unique)
     deny(unique, "ssm:*", arn(f"{path}/admin/*"))
     assert "explicitly denied" in failure("exec", "--path", path, "--", "true", **own)
-    assert "explicitly denied" in failure("parameter", "export", path, **own)
+    assert "/admin/key" in failure("parameter", "export", path, **own)
 
 
 def test_a_deny_of_the_history_leaves_the_current_value_open(path, unique):

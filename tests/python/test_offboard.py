@@ -326,7 +326,7 @@ def test_denies_stay_and_a_key_that_only_the_user_manages_is_not_lost(unique):
     [edited] = IAM.ListAttachedUserPolicies(UserName=unique)["AttachedPolicies"]
     IAM.CreatePolicyVersion(PolicyArn=edited["PolicyArn"], PolicyDocument=policy("ssm:*", "Deny"), SetAsDefault=True)
 
-    assert any(edited["PolicyArn"] in warning for warning in offboard(unique, code=0)["warnings"])
+    assert any(edited["PolicyArn"] in warning for warning in offboard(unique, *accepting(f"CreateKey:{key}"), code=0)["warnings"])
     assert accepted(caller) == {False}
     successor = signer(IAM, unique)
     successor.kms.GetKeyPolicy(KeyId=key, PolicyName="default")

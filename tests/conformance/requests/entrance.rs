@@ -48,7 +48,9 @@ static STEPS: LazyLock<BTreeMap<String, Step>> = LazyLock::new(|| {
     let mut steps = BTreeMap::new();
     for (name, entrances) in [("Write", &[DryRun, Single, Write][..]), ("Read", &[Read, Single][..])] {
         let message = messages.iter().find(|message| message.name() == name).expect("values.proto has the message");
-        for field in message.field.iter().filter(|field| field.json_name() != "IfMatch") {
+        // RollBackParameter runs as PutParameter.
+        let is_step = |name: &str| !["IfMatch", "RestoredVersion", "RollBackParameter"].contains(&name);
+        for field in message.field.iter().filter(|field| is_step(field.json_name())) {
             let step = Step { member: field.json_name().to_owned(), entrances };
             let previous = steps.insert(label_of_request(field.type_name()), step);
             assert!(previous.is_none(), "{} is the second member of its operation", field.json_name());

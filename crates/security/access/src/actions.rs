@@ -44,14 +44,9 @@ const OTHER_OPERATIONS: &[(&str, Tokens, Aftermath, &str)] = &[
     ("acm-pca", Accepted, Lasting, "BatchCreateCertificateAuthorityReplica"),
     ("kms", Accepted, Harmless, "ReEncrypt"),
     ("lockstep", Accepted, Harmless, "ChangeValues ExportValues ListValueChanges RollBackValues"),
-    (
-        "lockstep",
-        Accepted,
-        Harmless,
-        "\
-        CheckPolicy GetAccessHistory GetValues ImportValues ListSignedInPeople WriteValues",
-    ),
-    ("lockstep", Accepted, Harmless, "ListIdentityRegions"),
+    ("lockstep", Accepted, Harmless, "CheckPolicy GetAccessHistory GetValues ImportValues ListSignedInPeople"),
+    ("lockstep", Accepted, Harmless, "ListIdentityRegions WriteValues"),
+    ("lockstep", Rejected, Harmless, "AssumeRoleWithSignIn EndSignIn FinishSignIn ListSignInProviders StartSignIn"),
     ("lockstep", Rejected, Harmless, "GetOwnAccess GrantAccess ListAccessGrants OffboardPerson RevokeAccess"),
     ("lockstep", Rejected, Harmless, "DeleteSignInProvider ListReaders PlanAccess"),
     ("lockstep", Rejected, Lasting, "PutSignInDeviceClient PutSignInProvider"),
