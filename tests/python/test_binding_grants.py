@@ -149,6 +149,22 @@ def test_an_older_grant_works_as_before_until_it_is_granted_again(path, unique):
     assert (forms(unique), reads_of(caller, path, name)) == ([True], [])
 
 
+def test_a_caller_who_may_not_detach_an_older_grant_is_warned(path, unique):
+    grant_as_0_4_0(path, unique)
+    create_user(f"{unique}-pipeline", policy("*"), policy("iam:DetachUserPolicy", "Deny"))
+    repeated = json.loads(lockstep("access", "grant", "--read", path, "--user", unique, "-o", "json", **credentials(f"{unique}-pipeline")))
+    assert [change.split()[0] for change in repeated["changes"]] == ["create", "attach"]
+    assert "can still bypass a Deny" in repeated["warnings"][0]
+
+
+def test_a_deleted_alias_does_not_lock_a_writer_out(path, unique):
+    ROOT.kms.CreateAlias(AliasName=f"alias/{unique}", TargetKeyId=ROOT.kms.CreateKey()["KeyMetadata"]["KeyId"])
+    put(f"{path}/aliased", Type="SecureString", KeyId=f"alias/{unique}")
+    ROOT.kms.DeleteAlias(AliasName=f"alias/{unique}")
+    writing("grant", path, "--user", unique)
+    put(f"{path}/aliased", signer(IAM, unique), Overwrite=True, KeyId="alias/aws/ssm")
+
+
 def test_an_older_grant_is_revoked(path, unique):
     grant_as_0_4_0(path, unique)
     access("revoke", path, "--user", unique)
@@ -201,7 +217,7 @@ def test_a_deny_of_parameter_policies_applies_in_each_form(path, unique, conditi
     put(f"{path}/new", caller, Type="String", Tier="Advanced")
 
 
-def test_tagging_any_key_suffices_for_a_new_key_unless_all_tagging_is_denied(unique):
+def test_tagging_any_key_suffices_for_a_new_key_unless_it_is_denied(unique):
     create_user(unique, policy(["kms:CreateKey", "kms:PutKeyPolicy"]))
     caller, tags = signer(IAM, unique), [{"TagKey": "team", "TagValue": "shop"}]
     assert not is_allowed(caller.kms.CreateKey, Tags=tags)
@@ -209,5 +225,7 @@ def test_tagging_any_key_suffices_for_a_new_key_unless_all_tagging_is_denied(uni
     any_key = f"arn:aws:kms:*:{wires.ACCOUNT}:key/*"
     IAM.PutUserPolicy(UserName=unique, PolicyName="tags", PolicyDocument=policy("kms:TagResource", resource=any_key))
     caller.kms.CreateKey(Tags=tags)
-    deny(unique, "kms:TagResource", StringEquals={"aws:RequestTag/team": "shop"})
-    assert not is_allowed(caller.kms.CreateKey, Tags=tags)
+    IAM.PutUserPolicy(UserName=unique, PolicyName="all", PolicyDocument=policy("kms:*"))
+    for resource in ("*", any_key):
+        deny(unique, "kms:TagResource", resource, StringEquals={"aws:RequestTag/team": "shop"})
+        assert not is_allowed(caller.kms.CreateKey, Tags=tags)

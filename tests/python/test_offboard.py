@@ -240,12 +240,17 @@ def test_every_change_that_is_not_harmless_is_a_finding(provider, unique):
     caller.secrets.AssociateCrossAccountReplica(SecretId=secret, CrossAccountReplicaARN=replica, ReplicaRestriction="NoRestriction")
     service(caller).CreateRole(RoleName=unique, AssumeRolePolicyDocument=trust(sso.OTHER_ACCOUNT))
     service(caller).AddClientIDToOpenIDConnectProvider(OpenIDConnectProviderArn=provider.arn, ClientID=unique)
+    caller.secrets.UpdateSecret(SecretId=secret, KmsKeyId=ROOT.kms.CreateKey()["KeyMetadata"]["Arn"])
+    caller.ssm.PutParameter(Name=f"/{unique}/plain", Value="v", Type="SecureString")
+    caller.ssm.PutParameter(Name=f"/{unique}/tagged", Value="v", Type="String", Tags=[{"Key": "team", "Value": "shop"}])
+    caller.ssm.DeleteParameter(Name=f"/{unique}/plain")
     service(caller).UpdateRoleDescription(RoleName=unique, Description="harmless")
     assert wires.code_of(service(caller).TagRole, RoleName="missing", Tags=[{"Key": "a", "Value": "b"}]) == "NoSuchEntity"
 
     report = offboard(unique, code=REMAINS)
     operations = sorted(change.split(":")[0] for change in states(report, "created-other"))
-    assert operations == ["AddClientIDToOpenIDConnectProvider", "AssociateCrossAccountReplica", "CreateRole"]
+    lifting_guards = ["DeleteParameter", "PutParameter", "UpdateSecret"]
+    assert operations == ["AddClientIDToOpenIDConnectProvider", "AssociateCrossAccountReplica", "CreateRole", *lifting_guards]
 
     done = run("access", "offboard", "--person", unique, *accepting(*states(report, "created-other"), *states(report, "value")))
     assert done.returncode == 0, done.stderr

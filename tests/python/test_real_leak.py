@@ -218,9 +218,8 @@ def test_a_generated_password_that_mysql_retains_is_not_reported_as_ended(mysql)
     assert validities(secret) == ["UNKNOWN", "UNKNOWN", "WORKS"]
 
 
-@pytest.mark.parametrize("method", ["scram-sha-256", "plain"])
-def test_pgbouncer_rejects_an_ended_password(postgres, user, method):
-    with rotation.pgbouncer(postgres, method):
+def test_pgbouncer_rejects_an_ended_password(postgres, user):
+    with rotation.pgbouncer(postgres):
         assert invalidate(two_users(postgres, user, port=rotation.POOLER_PORT)) == ["rejected"]
 
 

@@ -278,10 +278,10 @@ def test_a_user_of_postgresql_is_no_clone_of_a_role_that_it_has_created(postgres
 POOLER_PORT = 6432
 
 
-def pgbouncer(postgres, method="scram-sha-256"):
+def pgbouncer(postgres):
     users = real.write("users", f'"{ADMINISTRATOR}" "{ADMINISTRATOR_PASSWORD}"\n')
     config = real.write("pgbouncer.ini", f"""[databases]\npostgres = host={HOST} port={postgres.port}\n[pgbouncer]\nlisten_addr = {HOST}
-unix_socket_dir =\nauth_type = {method}\nauth_file = {users}\nauth_user = {ADMINISTRATOR}\npool_mode = transaction
+unix_socket_dir =\nauth_type = scram-sha-256\nauth_file = {users}\nauth_user = {ADMINISTRATOR}\npool_mode = transaction
 default_pool_size = 1
 """)
     return real.serve(POOLER_PORT, "pgbouncer", config, as_user=True)

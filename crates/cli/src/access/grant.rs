@@ -17,23 +17,23 @@ pub(super) async fn run(arguments: &GrantAccess) -> Result<()> {
     let is_program = arguments.no_console || grantee.is_workload();
     let reader = if is_program { Reader::Program } else { Reader::Console };
 
-    let plan = GrantPlan::new(&account, &subject, &grants, reader).await?;
-    let mut changes = plan.changes();
-    changes.extend(arguments.credentials_out.iter().map(|path| format!("write an access key to {}", path.display())));
-
+    let mut plan = GrantPlan::new(&account, &subject, &grants, reader).await?;
     arguments.credentials_out.as_deref().map_or(Ok(()), CredentialsFile::check)?;
-    let mut warnings = plan.warnings.clone();
     if arguments.credentials_out.is_some() && plan.subject_exists {
-        warnings.extend(warn_of_other_rights(&account, &subject, &grants).await);
+        plan.warnings.extend(warn_of_other_rights(&account, &subject, &grants).await);
     }
 
+    let mut file = None;
     if !change.dry_run {
-        let file = arguments.credentials_out.as_deref().map(CredentialsFile::create).transpose()?;
+        file = arguments.credentials_out.as_deref().map(CredentialsFile::create).transpose()?;
         plan.apply().await?;
-        if let Some(file) = file {
-            let written = file.write_new_key(&account, &subject.name).await;
-            written.with_context(|| describe_failure(&changes, changes.len() - 1))?;
-        }
+    }
+
+    let mut changes = plan.changes();
+    changes.extend(arguments.credentials_out.iter().map(|path| format!("write an access key to {}", path.display())));
+    if let Some(file) = file {
+        let written = file.write_new_key(&account, &subject.name).await;
+        written.with_context(|| describe_failure(&changes, changes.len() - 1))?;
     }
 
     if change.shown.output == Output::Json {
@@ -42,7 +42,7 @@ pub(super) async fn run(arguments: &GrantAccess) -> Result<()> {
             "trust_policy": subject.trust_policy(),
             "policies": plan.policies,
             "changes": changes,
-            "warnings": warnings,
+            "warnings": plan.warnings,
             "dry_run": change.dry_run,
         }))?;
     } else {
@@ -51,7 +51,7 @@ pub(super) async fn run(arguments: &GrantAccess) -> Result<()> {
             output::note(&advice);
         }
     }
-    for warning in &warnings {
+    for warning in &plan.warnings {
         output::complain(&format!("warning: {warning}"));
     }
     Ok(())

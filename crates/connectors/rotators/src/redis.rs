@@ -240,7 +240,10 @@ impl Session {
     /// Returns a warning if CONFIG REWRITE has to save `user`. That declares the user a second time if an included file has it.
     async fn check_saving(&mut self, user: &str) -> Option<String> {
         let lacks_file = self.run_command(&["ACL", "SAVE"]).await.is_err_and(|cause| cause.contains(NO_ACL_FILE));
-        (lacks_file && user != DEFAULT_USER).then(|| {
+        // Without a configuration file, the rotation fails anyway.
+        let lacks_config =
+            self.run_command(&["INFO"]).await.is_ok_and(|info| Info(info).text("config_file").is_empty());
+        (lacks_file && !lacks_config && user != DEFAULT_USER).then(|| {
             format!(
                 "it has no ACL file, so CONFIG REWRITE saves the user {user}. If an included file also defines that user, \
                  the server will not start again: remove it there"

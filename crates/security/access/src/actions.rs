@@ -12,7 +12,7 @@
 
 use crate::ResourceType;
 use crate::ResourceType::*;
-use Aftermath::{Harmless, Lasting};
+use Aftermath::{Harmless, Lasting, LastingWithGuards};
 use Tokens::{Accepted, Rejected};
 use foldhash::fast::FixedState;
 use std::collections::{BTreeSet, HashMap};
@@ -34,8 +34,11 @@ pub enum Aftermath {
     /// It only reads or ends something. Or it reads or writes a value, starts a session, or consists of calls with records of their
     /// own, all of which a person's history follows.
     Harmless,
-    /// It can show a credential, allow somebody something, lift a Deny, or send data somewhere. Tags and aliases can, too.
+    /// It can show a credential, allow somebody something, lift a Deny, or send data somewhere. Tags and aliases can, too. So can the
+    /// deletion of a value, whose successor lacks its guards.
     Lasting,
+    /// It is lasting if its request names a key, tags or replicas, and otherwise harmless.
+    LastingWithGuards,
 }
 
 /// Operations without an action of their own name.
@@ -157,7 +160,8 @@ const ACTIONS: &[(&str, &[ResourceType], Tokens, Aftermath, &str)] = &[
         DetachRolePolicy PassRole PutRolePermissionsBoundary PutRolePolicy TagRole UntagRole UpdateAssumeRolePolicy \
         UpdateRole"),
     ("iam", &[User], Rejected, Harmless, "\
-        CreateUser DeleteUser GetUserPolicy ListAttachedUserPolicies ListGroupsForUser ListUserPolicies ListUserTags"),
+        DeleteUser GetUserPolicy ListAttachedUserPolicies ListGroupsForUser ListUserPolicies ListUserTags"),
+    ("iam", &[User], Rejected, LastingWithGuards, "CreateUser"),
     ("iam", &[User], Rejected, Lasting, "\
         AttachUserPolicy DeleteUserPermissionsBoundary DeleteUserPolicy DetachUserPolicy PutUserPermissionsBoundary \
         PutUserPolicy TagUser UntagUser UpdateUser"),
@@ -211,12 +215,13 @@ const ACTIONS: &[(&str, &[ResourceType], Tokens, Aftermath, &str)] = &[
     ("rolesanywhere", &[TrustAnchor], Rejected, Lasting, "EnableTrustAnchor UpdateTrustAnchor"),
     ("secretsmanager", &[All], Accepted, Harmless, "BatchGetSecretValue GetRandomPassword ListSecrets"),
     ("secretsmanager", &[Secret], Accepted, Harmless, "\
-        CancelRotateSecret CreateSecret DeleteSecret DescribeSecret DisassociateCrossAccountReplica \
-        GetResourcePolicy GetSecretValue ListResourcePolicies ListSecretVersionIds PutSecretValue \
-        RemoveRegionsFromReplication StopReplicationToReplica UpdateSecret UpdateSecretVersionStage"),
+        CancelRotateSecret DescribeSecret DisassociateCrossAccountReplica GetResourcePolicy GetSecretValue \
+        ListResourcePolicies ListSecretVersionIds PutSecretValue RemoveRegionsFromReplication \
+        StopReplicationToReplica UpdateSecretVersionStage"),
+    ("secretsmanager", &[Secret], Accepted, LastingWithGuards, "CreateSecret UpdateSecret"),
     ("secretsmanager", &[Secret], Accepted, Lasting, "\
-        AcceptCrossAccountReplication AssociateCrossAccountReplica DeleteResourcePolicy ReplicateSecretToRegions \
-        RestoreSecret RotateSecret TagResource UntagResource"),
+        AcceptCrossAccountReplication AssociateCrossAccountReplica DeleteResourcePolicy DeleteSecret \
+        ReplicateSecretToRegions RestoreSecret RotateSecret TagResource UntagResource"),
     // AWS does not have this action.
     ("secretsmanager", &[Secret], Accepted, Harmless, "DestroySecretVersion"),
     ("secretsmanager", &[Secret, All], Accepted, Harmless, "ValidateResourcePolicy"),
@@ -231,10 +236,12 @@ const ACTIONS: &[(&str, &[ResourceType], Tokens, Aftermath, &str)] = &[
     ("SNS", &[Topic, All], Accepted, Harmless, "Publish"),
     ("ssm", &[All], Accepted, Harmless, "DescribeParameters"),
     ("ssm", &[Parameter], Accepted, Harmless, "\
-        DeleteParameter DeleteParameters GetParameterHistory GetParametersByPath GetResourcePolicies \
-        LabelParameterVersion ListTagsForResource PutParameter UnlabelParameterVersion"),
+        GetParameterHistory GetParametersByPath GetResourcePolicies LabelParameterVersion ListTagsForResource \
+        UnlabelParameterVersion"),
+    ("ssm", &[Parameter], Accepted, LastingWithGuards, "PutParameter"),
     ("ssm", &[Parameter], Accepted, Lasting, "\
-        AddTagsToResource DeleteResourcePolicy PutResourcePolicy RemoveTagsFromResource"),
+        AddTagsToResource DeleteParameter DeleteParameters DeleteResourcePolicy PutResourcePolicy \
+        RemoveTagsFromResource"),
     ("ssm", &[Parameter, All], Accepted, Harmless, "GetParameter GetParameters"),
     ("ssm", &[ServiceSetting], Accepted, Harmless, "GetServiceSetting ResetServiceSetting UpdateServiceSetting"),
     ("sts", &[All], Accepted, Harmless, "DecodeAuthorizationMessage GetAccessKeyInfo"),

@@ -310,7 +310,7 @@ impl Kms {
 
     /// The permission to create a key with these tags. `tag` looks up those that policies see on the new key.
     ///
-    /// By AWS's guide, TagResource on `key/*` suffices. So does one on `*`, unless it is denied there.
+    /// By AWS's guide, TagResource on `key/*` suffices. So does one on `*`. A Deny on either holds.
     /// <https://docs.aws.amazon.com/kms/latest/developerguide/tag-permissions.html>
     pub(crate) fn permit_new_key(
         &self,
@@ -331,12 +331,12 @@ impl Kms {
             return Ok(creation);
         }
 
-        let tagging = self.host.permit(view, call, ADD_TAGS, any, conditions).or_else(|denied| {
-            if self.host.denies(view, call, ADD_TAGS, any, conditions) {
-                return Err(denied);
-            }
-            self.host.permit(view, call, ADD_TAGS, any_key, conditions).map_err(|_| denied)
-        });
+        let permit = |resource| self.host.permit(view, call, ADD_TAGS, resource, conditions);
+        let is_denied = |resource: &Resource<'_>| self.host.denies(view, call, ADD_TAGS, *resource, conditions);
+        let tagging = match [any, any_key].into_iter().find(is_denied) {
+            Some(denied) => permit(denied),
+            None => permit(any).or_else(|error| permit(any_key).map_err(|_| error)),
+        };
         Ok(creation.and(tagging?))
     }
 

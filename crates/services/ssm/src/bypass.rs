@@ -6,6 +6,7 @@
 use crate::secure_string::context;
 use crate::service::with_resource;
 use crate::tables::{ParameterRecord, ParameterType};
+use crate::whole_parameter::ciphertext_of;
 use crate::{Ssm, parameter_name};
 use access::Denied;
 use access::policy::{BINDING_READS, BYPASSES_DENY};
@@ -49,7 +50,12 @@ impl Ssm {
     pub(crate) fn denied_key(&self, view: &dyn View, call: &Call, parameter: &ParameterRecord) -> Option<String> {
         let version = parameter.newest.as_ref().filter(|version| version.r#type() == ParameterType::SecureString)?;
         let arn = parameter_name::arn_of(&call.region, &call.caller.account, &parameter.name);
-        let may_decrypt = self.kms.may_decrypt(view, &call.through("ssm", 0), &version.key_id, &context(&arn));
+        // Nothing can inherit an alias that was deleted. The key of the value is what remains to be lost.
+        let key = match kms::target_arn(view, call, &version.key_id) {
+            Some(_) => version.key_id.clone(),
+            None => ciphertext_of(call, &parameter.name, version)?.key.id,
+        };
+        let may_decrypt = self.kms.may_decrypt(view, &call.through("ssm", 0), &key, &context(&arn));
         (!may_decrypt).then(|| "the parameter would lose a key with which you may not decrypt".to_owned())
     }
 

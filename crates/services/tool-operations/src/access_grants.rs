@@ -94,7 +94,7 @@ async fn grant_access(
     let api = jobs.api(&call, "GrantAccess", ACCESS_JOB_TIME_MAX)?;
     let job = async move |account: Account| -> anyhow::Result<GrantAccessResponse> {
         let subject = Subject::parse(&account, &grantee).await?;
-        let plan = GrantPlan::new(&account, &subject, &grants, reader).await?;
+        let mut plan = GrantPlan::new(&account, &subject, &grants, reader).await?;
         if !is_dry_run {
             plan.apply().await?;
         }

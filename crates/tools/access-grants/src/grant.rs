@@ -7,6 +7,7 @@ use crate::policy::{Form, Policy, Reader};
 use crate::scope::Grant;
 use crate::subject::Subject;
 use anyhow::{Context as _, Result, ensure};
+use api::CallError;
 use proto::access_review::v1::GetOwnAccessRequest;
 use std::collections::BTreeSet;
 
@@ -60,10 +61,18 @@ impl<'a> GrantPlan<'a> {
         let policy = Policy::new(account, grant, form);
         let mut is_granted = false;
         let mut replaced = Vec::new();
+        let mut detachments = Vec::new();
         for other_form in Form::ALL {
             let other = Policy::new(account, grant, other_form);
             is_granted |= attached.contains(&other.arn);
             if attached.contains(&other.arn) && form.replaces(other_form) && other.exists(account).await? {
+                let is_conversion = form.binds_denies && !other_form.binds_denies;
+                let replaced_policy = Policy::new(account, grant, other_form);
+                detachments.push(if is_conversion {
+                    Step::DetachOlder(replaced_policy)
+                } else {
+                    Step::Detach(replaced_policy)
+                });
                 replaced.push(other);
             }
         }
@@ -83,7 +92,7 @@ impl<'a> GrantPlan<'a> {
         if !attached.contains(&policy.arn) {
             self.steps.push(Step::Attach(policy));
         }
-        self.steps.extend(replaced.into_iter().map(Step::Detach));
+        self.steps.extend(detachments);
         Ok(())
     }
 
@@ -93,9 +102,25 @@ impl<'a> GrantPlan<'a> {
     }
 
     /// Makes the changes. An error names those that were made.
-    pub async fn apply(&self) -> Result<()> {
-        for (index, step) in self.steps.iter().enumerate() {
-            step.apply(self.account, self.subject).await.with_context(|| describe_failure(&self.changes(), index))?;
+    ///
+    /// Repeating a grant never needed the permission to detach one. So an older grant that the caller may not detach leaves the changes,
+    /// and becomes a warning.
+    pub async fn apply(&mut self) -> Result<()> {
+        let is_denied =
+            |error: &anyhow::Error| error.downcast_ref::<CallError>().is_some_and(|cause| cause.is("AccessDenied"));
+        let mut index = 0;
+        while let Some(step) = self.steps.get(index) {
+            match (step.apply(self.account, self.subject).await, step) {
+                (Ok(()), _) => index += 1,
+                (Err(error), Step::DetachOlder(older)) if is_denied(&error) => {
+                    self.warnings.push(format!(
+                        "you may not detach the older grant {}, which can still bypass a Deny",
+                        older.name
+                    ));
+                    self.steps.remove(index);
+                }
+                (Err(error), _) => return Err(error.context(describe_failure(&self.changes(), index))),
+            }
         }
         Ok(())
     }
@@ -114,6 +139,8 @@ enum Step {
     CreatePolicy(Policy),
     Attach(Policy),
     Detach(Policy),
+    /// A policy of the same grant that does not bind Denies.
+    DetachOlder(Policy),
 }
 
 impl Step {
@@ -122,7 +149,7 @@ impl Step {
             Self::CreateSubject => format!("create the {subject}"),
             Self::CreatePolicy(policy) => format!("create the policy {}", policy.name),
             Self::Attach(policy) => format!("attach {} to the {subject}", policy.name),
-            Self::Detach(policy) => format!("detach {} from the {subject}", policy.name),
+            Self::Detach(policy) | Self::DetachOlder(policy) => format!("detach {} from the {subject}", policy.name),
         }
     }
 
@@ -131,7 +158,7 @@ impl Step {
             Self::CreateSubject => subject.create(account).await,
             Self::CreatePolicy(policy) => policy.create(account).await,
             Self::Attach(policy) => subject.attach(account, policy).await,
-            Self::Detach(policy) => subject.detach(account, policy).await,
+            Self::Detach(policy) | Self::DetachOlder(policy) => subject.detach(account, policy).await,
         }
     }
 }

@@ -12,6 +12,9 @@ use serde::{Deserialize, Serialize};
 /// CloudTrail's format of the times in a response, in UTC.
 const TIME_FORMAT: &str = "%b %d, %Y, %I:%M:%S %p";
 
+/// The members of [`Aftermath::LastingWithGuards`], as records name them.
+const GUARD_MEMBERS: [&str; 4] = ["addReplicaRegions", "keyId", "kmsKeyId", "tags"];
+
 /// A credential that a person has created or exported.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct Credential {
@@ -72,7 +75,9 @@ impl Credential {
 
         let operation = record.operation();
         let is_lasting = match access::aftermath(record.service(), operation) {
-            Some(aftermath) => aftermath == Aftermath::Lasting,
+            Some(Aftermath::Harmless) => false,
+            Some(Aftermath::Lasting) => true,
+            Some(Aftermath::LastingWithGuards) => GUARD_MEMBERS.iter().any(|member| record.has_member(member)),
             // Such as an operation of a later release.
             None => !record.is_read_only(),
         };

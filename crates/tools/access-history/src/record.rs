@@ -44,6 +44,11 @@ impl Record {
         &self.json["requestParameters"]
     }
 
+    /// True if the request has this member, and it is no empty list.
+    pub(crate) fn has_member(&self, name: &str) -> bool {
+        self.request().get(name).is_some_and(|member| member.as_array().is_none_or(|list| !list.is_empty()))
+    }
+
     pub(crate) fn response(&self) -> &Value {
         &self.json["responseElements"]
     }

@@ -48,6 +48,8 @@ fn a_change_is_listed_unless_it_is_harmless_or_known_to_have_failed() {
         ("UpdateRoleDescription", json!({}), false),
         ("PutRolePolicy", json!({"errorCode": "AccessDenied"}), false),
         ("PutRolePolicy", json!({"errorCode": "ServiceUnavailableException"}), true),
+        ("CreateUser", json!({"requestParameters": {"userName": "bob", "tags": []}}), false),
+        ("CreateUser", json!({"requestParameters": {"userName": "bob", "tags": [{"key": "team"}]}}), true),
         ("OfALaterRelease", json!({}), true),
         ("GetOfALaterRelease", json!({"readOnly": true}), false),
     ] {

@@ -17,6 +17,7 @@ use prost::Message as _;
 use state_machine::feature_level::ACCOUNT_STATES;
 use state_machine::{AccountId, Applied, Command, ProposeError, Refusal, Region, Replica, Timestamp, Unavailable};
 use state_machine::{View, Writes, cluster, kind};
+use std::collections::BTreeSet;
 use std::sync::{Arc, Weak};
 use tokio::time::timeout;
 
@@ -38,6 +39,10 @@ impl Member {
             }
         }
         dependents.extend(join_all(questions).await.into_iter().flatten());
+
+        // Every Region names the same roles.
+        let mut seen = BTreeSet::new();
+        dependents.retain(|dependent| seen.insert(dependent.encode_to_vec()));
         Ok(dependents)
     }
 
