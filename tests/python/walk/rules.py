@@ -86,8 +86,8 @@ def opened_names(turn):
         previous = turn.before.values.get(place)
         if not (previous and previous.current and value.current_markers) or value.current.guards:
             continue
-        # A value that takes the place of a deleted one has only its own guards.
-        if value.arn != previous.arn and turn.asks_for_loss(previous, previous.current):
+        # A value that takes the place of a deleted one has only its own guards. A new replica can have the ARN of a promoted one.
+        if (value.arn, value.primary) != (previous.arn, previous.primary) and turn.asks_for_loss(previous, previous.current):
             continue
 
         has_changed = {

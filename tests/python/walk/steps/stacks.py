@@ -61,6 +61,8 @@ class Stack:
     has_role: bool
     #: That of an update that has failed, and is not rolled back yet.
     unfinished: Template | None = None
+    #: That of a failed update whose rollback has skipped the value. The next update starts from its properties.
+    skipped: Template | None = None
     seen_events: set[str] = dataclasses.field(default_factory=set)
 
 
@@ -165,7 +167,8 @@ def prepare_update(turn, change, rewords, supplies, fails=False, **properties):
     number = len(turn.trail.turns)
     changes = properties | {"wording": number, "description": number, "shows_password": True}
     template = previous._replace(**{change: changes[change]} | ({"wording": number} if rewords else {}))
-    asks_for_change(turn, previous, template)
+    for earlier in filter(None, [previous, stack.skipped]):
+        asks_for_change(turn, earlier, template)
     request = {"StackName": STACK_NAME, "TemplateBody": template.text(turn.world, fails), "Parameters": password(turn, supplies)}
     if (template.key, template.plain) != (previous.key, previous.plain):
         turn.chooses_key(template.place)
@@ -175,7 +178,7 @@ def prepare_update(turn, change, rewords, supplies, fails=False, **properties):
 def finish_update(turn, template):
     turn.world.stack.unfinished = template
     wait(turn, "UPDATE_COMPLETE")
-    turn.world.stack.template = template
+    turn.world.stack.template, turn.world.stack.skipped = template, None
 
 
 @step("cloudformation:UpdateStack", "stacks", 5, EITHER, fails=[None, True], stays=OFTEN, **UPDATE_OPTIONS)
@@ -209,7 +212,9 @@ def roll_back_stack(turn):
 
 @step("cloudformation:ContinueUpdateRollback", "stacks", 6, skips=OFTEN)
 def continue_rollback(turn, skips):
-    roll_back(turn, stack_in(turn, "UPDATE_ROLLBACK_FAILED"), **({"ResourcesToSkip.member.1": "Login"} if skips else {}))
+    stack = stack_in(turn, "UPDATE_ROLLBACK_FAILED")
+    stack.skipped = stack.unfinished if skips else stack.skipped
+    roll_back(turn, stack, **({"ResourcesToSkip.member.1": "Login"} if skips else {}))
 
 
 @step("cloudformation:DeleteStack", "stacks", 0.6)
