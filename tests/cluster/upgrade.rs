@@ -80,9 +80,9 @@ async fn either_version_leads_a_mixed_cluster() -> Result<()> {
 
     check_atomic_calls_in_mixed_cluster(&cluster, NEW).await?;
 
-    // The release takes no part in a comparison of the tables.
+    // Releases up to 0.3.0 take no part in a comparison of the tables.
     let status = cluster.document(NEW)?;
-    ensure!(status["table_comparison"]["result"] == "unknown", "{status}");
+    ensure!(status["table_comparison"]["result"] == "unknown" || !is_before_level_4(&cluster)?, "{status}");
 
     // An operator can go back until the last node is upgraded.
     crash_and_replace(&mut cluster, &load, &released_program()?).await.context("downgrade")?;
@@ -123,6 +123,10 @@ async fn a_leader_of_a_release_completes_a_stack() -> Result<()> {
     let status = until_async("the operation ends", 5 * TIMEOUT, async || final_status(&root, "mixed").await).await?;
     ensure!(status == "CREATE_COMPLETE", "the stack is {status}");
     Ok(())
+}
+
+fn is_before_level_4(cluster: &Cluster) -> Result<bool> {
+    Ok(cluster.document(NEW)?["feature_level"].as_u64() < Some(4))
 }
 
 pub(crate) fn released_program() -> Result<PathBuf> {
@@ -213,9 +217,12 @@ fn transfer(cluster: &Cluster, from: usize, to: usize) -> Result<()> {
 /// Checks a node of this version while another one runs the release: WriteValues is rejected and writes nothing, and GetValues works.
 async fn check_atomic_calls_in_mixed_cluster(cluster: &Cluster, node: usize) -> Result<()> {
     let client = cluster.client_at(node);
-    for is_dry_run in [true, false] {
+    // Later releases have the atomic write. A real one would leave a second value in the folder.
+    let is_unsupported = is_before_level_4(cluster)?;
+    for is_dry_run in [true, !is_unsupported] {
         let written = client.call("lockstep", "WriteValues", &atomic_write(is_dry_run)).await;
-        ensure!(written.as_ref().is_err_and(|error| error.is("UnsupportedOperationException")), "{written:?}");
+        let is_rejected = written.as_ref().is_err_and(|error| error.is("UnsupportedOperationException"));
+        ensure!(if is_unsupported { is_rejected } else { written.is_ok() }, "{written:?}");
     }
 
     // This write goes through a node of the release.

@@ -14,28 +14,32 @@ const TESTS: &[&str] = &[
     "upgrade::a_rolling_upgrade_loses_no_write",
     "upgrade::either_version_leads_a_mixed_cluster",
     "upgrade::a_leader_of_a_release_completes_a_stack",
-    "disk_encryption::an_upgraded_cluster_encrypts_one_node_at_a_time",
     "audit::an_upgrade_keeps_all_trails",
     "audit::holes::an_upgrade_repairs_the_trails_of_a_release",
     "health::links::an_upgraded_cluster_notices_bad_links_and_deleted_files",
     "removal::a_removal_asks_the_voters_of_a_release",
     "rejoin_upgrade::a_rejoin_that_a_release_has_begun_is_recovered",
     "stored_key_policy::an_incomplete_statement_locks_no_key_and_blocks_no_rollback",
-    "offboard_upgrade::offboard_names_the_sessions_of_a_release",
     "region_disasters::replicas_of_a_release_survive_restores",
     "region_disasters::upgraded_regions_are_restored_removed_and_merged",
-    "encrypted_files::files_are_encrypted_only_after_the_upgrade",
     "merges::upgrade::an_upgraded_cluster_drops_nothing",
     "merges::upgrade::a_fork_of_a_release_drops_nothing",
     "identities::disasters::an_upgraded_copy_keeps_what_the_backup_of_a_release_lacks",
     "identities::disasters::upgraded_regions_lose_no_identity",
-    "identities::suspension::a_copy_of_a_release_confirms_no_suspension",
-    "stored_bytes::the_rows_of_a_release_are_counted_while_they_change",
-    "low_space::an_upgrade_above_the_capacity_alerts_before_it_rejects",
-    "stack_upgrade::stacks_of_a_release_need_their_password_once",
     "restored_values::a_mixed_cluster_restores_only_into_an_existing_resource",
     "restored_values::a_version_that_a_release_has_destroyed_stays_destroyed",
     "canary::plain_values::the_files_of_an_upgraded_cluster_show_no_value",
+];
+
+/// The tests of what 0.4.0 has introduced. They need a release without it.
+const TESTS_BEFORE_0_4: &[&str] = &[
+    "disk_encryption::an_upgraded_cluster_encrypts_one_node_at_a_time",
+    "encrypted_files::files_are_encrypted_only_after_the_upgrade",
+    "identities::suspension::a_copy_of_a_release_confirms_no_suspension",
+    "low_space::an_upgrade_above_the_capacity_alerts_before_it_rejects",
+    "offboard_upgrade::offboard_names_the_sessions_of_a_release",
+    "stack_upgrade::stacks_of_a_release_need_their_password_once",
+    "stored_bytes::the_rows_of_a_release_are_counted_while_they_change",
     "zone::the_directory_of_a_release_gets_faults",
 ];
 
@@ -51,7 +55,9 @@ pub fn upgrade_test(versions: &[String]) -> Result<()> {
 pub fn test_from(version: &str) -> Result<()> {
     let commit = &releases::named(version)?.commit;
     Build::Test.compile(&["lockstep"])?;
-    run_ignored(TESTS, &released_program(commit)?).with_context(|| format!("the upgrade from {version} failed"))?;
+    let is_before_0_4 = ["0.1.", "0.2.", "0.3."].iter().any(|minor| version.starts_with(minor));
+    let tests = [TESTS, if is_before_0_4 { TESTS_BEFORE_0_4 } else { &[] }].concat();
+    run_ignored(&tests, &released_program(commit)?).with_context(|| format!("the upgrade from {version} failed"))?;
     note(&format!("the upgrade from {version} passed"));
     Ok(())
 }
