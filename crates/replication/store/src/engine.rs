@@ -94,6 +94,20 @@ pub trait TableView: Send + Sync {
     fn meta(&self) -> Result<Option<Vec<u8>>, StoreError>;
 }
 
+impl<V: TableView + ?Sized> TableView for &V {
+    fn get(&self, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
+        (**self).get(key)
+    }
+
+    fn scan(&self, prefix: &[u8], from: &[u8], limit: usize) -> Result<Vec<Row>, StoreError> {
+        (**self).scan(prefix, from, limit)
+    }
+
+    fn meta(&self) -> Result<Option<Vec<u8>>, StoreError> {
+        (**self).meta()
+    }
+}
+
 /// A storage engine with a log, tables and small records. Methods may be called from any thread, and block.
 ///
 /// Invariant: log and tables share one write-ahead log. Syncing a log entry therefore also syncs all earlier commits to the
@@ -104,11 +118,17 @@ pub trait Engine: Send + Sync + 'static {
         true
     }
 
-    /// Reads all stored data and fails if any of it is damaged. Stops early when `stop` returns true. An engine in memory has
+    /// Reads all stored data and fails if any of it is damaged. Replaces a damaged snapshot. Stops early when `stop` returns true. An engine in memory has
     /// nothing to check.
     fn scrub(&self, stop: &dyn Fn() -> bool) -> Result<(), StoreError> {
         let _ = stop;
         Ok(())
+    }
+
+    /// The files that have changed on the disk since an earlier call, so that the next start would fail. Replaces those that it
+    /// can. An engine in memory has no files.
+    fn decayed_files(&self) -> Result<Vec<PathBuf>, StoreError> {
+        Ok(Vec::new())
     }
 
     /// Restores files that another program has deleted. Every sync does so too, before it counts. Returns what was restored since

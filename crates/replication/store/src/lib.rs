@@ -5,6 +5,7 @@
 //!
 //! - A sync counts only after a check that the database's files still exist. (Decision 202)
 //! - Log and tables share one write-ahead log, so the tables need no sync of their own.
+//! - The tables are never older than the snapshot, so a damaged snapshot is built again.
 //! - With a disk key, this crate encrypts each value, bound to its key. One that does not decrypt quarantines the node. (Decision 216)
 
 mod checksum;

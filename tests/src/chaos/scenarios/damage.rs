@@ -13,8 +13,6 @@ use std::time::Duration;
 
 /// Number of responses to wait for between two faults.
 const RESPONSES_PER_STEP: usize = 80;
-/// Entries between snapshots. The number is low, so that there is a snapshot to damage.
-const SNAPSHOT_ENTRIES: u64 = 100;
 /// Timeout for the report of the damage. A scrub starts some seconds after the node.
 pub(super) const DETECTION_TIMEOUT: Duration = Duration::from_secs(60);
 
@@ -64,18 +62,10 @@ pub(super) fn check_not_ready(run: &ChaosRun, number: usize) -> Result<()> {
     run.wait_responses(RESPONSES_PER_STEP)
 }
 
-/// Disables snapshots from the node's next start on. A new snapshot would replace the damaged one before anything reads it.
-fn keep_snapshot(config: &Path) -> Result<()> {
-    let often = format!("snapshot_entries = {SNAPSHOT_ENTRIES}\n");
-    let never = "snapshot_entries = 1000000\n";
-    let text = std::fs::read_to_string(config)?;
-    ensure!(text.contains(&often), "{} says nothing of snapshots", config.display());
-    Ok(std::fs::write(config, text.replace(&often, never))?)
-}
-
 /// Rebuilds a quarantined node, checks that it has a new id, and waits until it votes again.
 pub(super) fn rebuild(run: &mut ChaosRun, number: usize) -> Result<()> {
-    let response = run.cluster().operator(number, &["rebuild"])?;
+    // Of a leader that has died with an unreadable database, nobody knows what it had acknowledged.
+    let response = run.cluster().operator(number, &["rebuild", "--yes"])?;
     let new = response["node_id"].as_u64();
     let old = response["replaces"].as_u64();
     ensure!(new > old && old > Some(0), "{response}");
@@ -94,21 +84,11 @@ pub struct BitFlips;
 /// A file to damage: its description, and a function that finds it.
 type Target = (&'static str, fn(&Path) -> Result<PathBuf>);
 
-const TARGETS: [Target; 4] = [
+const TARGETS: [Target; 3] = [
     ("the write-ahead log", |data| newest(&data.join("db/database"), "log")),
     ("a table", |data| largest(&data.join("db/database"), "sst")),
     ("the manifest", |data| newest(&data.join("db/database"), "MANIFEST")),
-    ("the snapshot", snapshot),
 ];
-
-fn snapshot(data: &Path) -> Result<PathBuf> {
-    newest(&data.join("db/snapshots"), "snapshot")
-}
-
-fn wait_for_snapshots(run: &ChaosRun) -> Result<()> {
-    let all_have = || run.cluster().zones().iter().all(|zone| snapshot(&zone.data).is_ok()).then_some(());
-    until("every node has a snapshot", DETECTION_TIMEOUT, all_have)
-}
 
 impl Scenario for BitFlips {
     fn name(&self) -> &'static str {
@@ -116,27 +96,16 @@ impl Scenario for BitFlips {
     }
 
     fn description(&self) -> &'static str {
-        "a flipped bit in the log, a table, the manifest or the snapshot"
-    }
-
-    fn prepare(&mut self, setup: &mut Setup) -> Result<()> {
-        setup.options.snapshot_entries = Some(SNAPSHOT_ENTRIES);
-        Ok(())
+        "a flipped bit in the log, a table or the manifest"
     }
 
     fn run(&mut self, run: &mut ChaosRun) -> Result<()> {
-        // The leader must stop too: it would send its next snapshot to the victim, in place of the damaged data.
-        wait_for_snapshots(run)?;
-        for zone in run.cluster().zones() {
-            keep_snapshot(&zone.config)?;
-        }
+        // A restart writes table files.
         run.restart_each()?;
 
         let first = run.pick(TARGETS.len());
         for round in 0..run.length().choose(1, TARGETS.len()) {
             let (what, find) = TARGETS[(first + round) % TARGETS.len()];
-            wait_for_snapshots(run)?;
-
             let number = kill_victim(run)?;
             let path = find(&run.cluster().zones()[number].data)?;
             let bit = run.rng().random_range(0..8);

@@ -1,20 +1,22 @@
 //! Implements [`Engine`] on RocksDB. Each method calls the part that does the work.
 
-use std::path::Path;
-use std::sync::Arc;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex};
 
 use crypto::DiskKey;
 use rocksdb::Cache;
 
+use super::decay::{DecayCheck, is_write_ahead_log};
 use super::encryption::DiskKeys;
 use super::file_guard::FileGuard;
+use super::generation::flush_all;
 use super::install::InstallStep;
 use super::log::Log;
 use super::open::{self, Opened};
 use super::options::RocksOptions;
 use super::records::Records;
 use super::rekey::{Rekey, Turns};
-use super::snapshots::Snapshots;
+use super::snapshots::{self, Snapshots, lock};
 use super::tables::Tables;
 use super::{Db, space};
 use crate::{
@@ -34,8 +36,9 @@ pub struct RocksEngine {
     pub(super) options: RocksOptions,
     pub(super) cache: Cache,
     lost: Option<LostEntries>,
+    decay: Mutex<DecayCheck>,
     #[cfg(test)]
-    pub(super) observer: std::sync::Mutex<Option<Observer>>,
+    pub(super) observer: Mutex<Option<Observer>>,
 }
 
 /// Called at each step of an installation. Tests copy the directory there.
@@ -93,8 +96,9 @@ impl RocksEngine {
             options: options.clone(),
             cache,
             lost,
+            decay: Mutex::default(),
             #[cfg(test)]
-            observer: std::sync::Mutex::default(),
+            observer: Mutex::default(),
         })
     }
 
@@ -115,6 +119,17 @@ impl RocksEngine {
         self.log.ends()
     }
 
+    /// Builds the snapshot anew if `read` has found it damaged, and returns `instead` then.
+    fn replace_damaged_snapshot<T>(&self, read: Result<T, StoreError>, instead: T) -> Result<T, StoreError> {
+        if !read.as_ref().is_err_and(|cause| *cause == snapshots::damaged()) {
+            return read;
+        }
+        tracing::warn!("the snapshot is damaged: building another");
+        // A peer must not resume the transfer of the previous one.
+        let id = format!("{:032x}", u128::from_be_bytes(crypto::random_bytes()));
+        self.build_snapshot(&id).map(|_| instead)
+    }
+
     fn reached(&self, step: InstallStep) {
         tracing::debug!(?step, "installing a snapshot");
         #[cfg(test)]
@@ -129,7 +144,19 @@ impl Engine for RocksEngine {
         self.records.check()?;
         self.log.check(stop)?;
         self.tables.check(stop)?;
-        self.snapshots.check(stop)
+        self.replace_damaged_snapshot(self.snapshots.check(stop), ())
+    }
+
+    fn decayed_files(&self) -> Result<Vec<PathBuf>, StoreError> {
+        let mut decayed = lock(&self.decay).run(&self.snapshots.directory.database())?;
+        // The memtables have all that the write-ahead logs had.
+        if decayed.iter().any(|path| is_write_ahead_log(path)) {
+            tracing::warn!("a write-ahead log is damaged: flushing its content");
+            flush_all(&self.db, "replace a damaged write-ahead log")?;
+            self.guard.confirm_sync()?;
+        }
+        decayed.retain(|path| !is_write_ahead_log(path));
+        Ok(decayed)
     }
 
     fn restore_files(&self) -> Result<RestoredFiles, StoreError> {
@@ -159,7 +186,8 @@ impl Engine for RocksEngine {
 
     fn rekey(&self, key: &DiskKey, reserve_bytes: u64, stop: &dyn Fn() -> bool) -> Result<RekeyOutcome, StoreError> {
         let reached = &|step| tracing::trace!(?step, "replacing the disk key");
-        Rekey { engine: self, key, reserve_bytes, stop, reached }.run()
+        let outcome = Rekey { engine: self, key, reserve_bytes, stop, reached }.run();
+        self.replace_damaged_snapshot(outcome, RekeyOutcome::Interrupted)
     }
 
     fn put_record(&self, name: &'static str, value: &[u8], sync: bool) -> Result<(), StoreError> {
@@ -215,7 +243,7 @@ impl Engine for RocksEngine {
     }
 
     fn read_snapshot(&self, id: &str, offset: u64, bytes_max: usize) -> Result<Option<Vec<u8>>, StoreError> {
-        self.snapshots.read(id, offset, bytes_max)
+        self.replace_damaged_snapshot(self.snapshots.read(id, offset, bytes_max), None)
     }
 
     fn begin_receive(&self, id: &str) -> Result<(), StoreError> {

@@ -37,7 +37,7 @@ struct Slot {
 }
 
 impl HighWater {
-    /// Opens the mark, or creates it.
+    /// Opens the mark. One that is missing or has no valid slot is created anew: it says nothing about the database.
     pub(super) fn open(path: &Path) -> Result<HighWater, StoreError> {
         if !path.exists() {
             return HighWater::create(path, None);
@@ -45,14 +45,14 @@ impl HighWater {
         let file = OpenOptions::new().read(true).write(true).open(path);
         let file = file.map_err(StoreError::during("open the high-water mark"))?;
 
-        let slots = [read_slot(&file, 0), read_slot(&file, 1)];
-        let newest = slots.into_iter().flatten().max_by_key(|slot| slot.writes);
-        let Slot { writes, index } = newest.ok_or_else(|| StoreError::damaged("the high-water mark"))?;
+        let Some(Slot { writes, index }) = newest_slot(&file) else {
+            tracing::warn!(path = %path.display(), "replaced a damaged high-water mark");
+            return HighWater::create(path, None);
+        };
         Ok(HighWater { path: path.to_owned(), file, writes, index })
     }
 
     fn create(path: &Path, index: Option<u64>) -> Result<HighWater, StoreError> {
-        // A crash must not leave a mark without a valid slot, which the next open would report as damage.
         let temporary = path.with_extension("new");
         let mut mark = HighWater { path: path.to_owned(), file: files::create(&temporary)?, writes: 0, index: None };
         mark.write_synced(index)?;
@@ -111,6 +111,15 @@ impl HighWater {
         let offset = (self.writes % 2) * SLOT_DISTANCE_BYTES;
         self.file.write_all_at(&value, offset).map_err(StoreError::during("write the high-water mark"))
     }
+}
+
+/// The index in a mark; `None` if it has none or cannot be read.
+pub(super) fn read(path: &Path) -> Option<u64> {
+    newest_slot(&File::open(path).ok()?)?.index
+}
+
+fn newest_slot(file: &File) -> Option<Slot> {
+    [read_slot(file, 0), read_slot(file, 1)].into_iter().flatten().max_by_key(|slot| slot.writes)
 }
 
 fn read_slot(file: &File, slot: u64) -> Option<Slot> {
@@ -178,11 +187,11 @@ mod tests {
     }
 
     #[test]
-    fn a_mark_with_two_damaged_slots_is_damaged() {
+    fn a_mark_with_two_damaged_slots_begins_anew() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("mark");
         drop(HighWater::open(&path).unwrap());
         std::fs::write(&path, [7; 8192]).unwrap();
-        assert_eq!(HighWater::open(&path).err(), Some(StoreError::damaged("the high-water mark")));
+        assert_eq!(HighWater::open(&path).unwrap().index(), None);
     }
 }

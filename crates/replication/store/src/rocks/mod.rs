@@ -13,6 +13,7 @@
 //! ```
 
 mod codec;
+mod decay;
 mod encryption;
 mod engine;
 mod file_guard;
@@ -34,6 +35,7 @@ mod rekey;
 mod snapshot_file;
 mod snapshots;
 mod space;
+mod stopped;
 mod tables;
 #[cfg(test)]
 mod tests;
@@ -42,6 +44,7 @@ pub use encryption::DiskKeys;
 pub use engine::{LostEntries, RocksEngine};
 pub use options::RocksOptions;
 pub use preview::{Preview, preview};
+pub use stopped::{Damage, StoppedDatabase, synced_index};
 
 /// A database whose column families can be created and dropped while it is in use.
 type Db = rocksdb::DBWithThreadMode<rocksdb::MultiThreaded>;

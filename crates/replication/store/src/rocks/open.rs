@@ -94,7 +94,7 @@ fn open_database(
 }
 
 /// RocksDB's errors have the path of the damaged file, except for the write-ahead log. So one without `/` is about it.
-fn open_error(cause: &rocksdb::Error) -> StoreError {
+pub(super) fn open_error(cause: &rocksdb::Error) -> StoreError {
     match StoreError::engine("open the database", cause) {
         StoreError::Damaged { .. } if !cause.to_string().contains('/') => {
             StoreError::damaged(format!("the write-ahead log ({cause})"))

@@ -8,12 +8,12 @@ use std::io::Read as _;
 use std::path::Path;
 
 use crypto::DiskValue;
-use rocksdb::ColumnFamilyDescriptor;
+use rocksdb::{ColumnFamilyDescriptor, Options};
 
 use super::codec::Codec;
 use super::encryption::{DiskKeys, Encryption, log_generation};
 use super::layout::{self, Directory, family, own_key};
-use super::open::read_current;
+use super::open::{open_error, read_current};
 use super::options::RocksOptions;
 use super::{Db, headers};
 use crate::{StoreError, checksum, snapshot};
@@ -41,7 +41,7 @@ pub fn preview(root: &Path, options: &RocksOptions, row: &[u8], keys: &DiskKeys)
     let directory = Directory::new(root);
     check_snapshots(&directory)?;
 
-    let Some(db) = open_read_only(&directory, options) else { return Ok(Preview::default()) };
+    let Ok(db) = open_read_only(&directory, options, options.database()) else { return Ok(Preview::default()) };
     let form = db.get(own_key::FORM).ok().flatten().unwrap_or_default();
     check_form(&form)?;
 
@@ -79,17 +79,24 @@ fn check_snapshots(directory: &Directory) -> Result<(), StoreError> {
     Ok(())
 }
 
-fn open_read_only(directory: &Directory, options: &RocksOptions) -> Option<Db> {
+/// `database` has the options of the database as a whole.
+pub(super) fn open_read_only(
+    directory: &Directory,
+    options: &RocksOptions,
+    database: Options,
+) -> Result<Db, StoreError> {
     let path = directory.database();
-    if !path.join("CURRENT").exists() || !headers::are_readable(&path) {
-        return None;
+    if !path.join("CURRENT").exists() {
+        return Err(StoreError::damaged("the database, which lacks the file CURRENT,"));
+    }
+    if !headers::are_readable(&path) {
+        return Err(StoreError::damaged("a log of the database (a record of an unknown type)"));
     }
 
-    let database = options.database();
     let cache = options.cache();
-    let names = Db::list_cf(&database, &path).ok()?;
+    let names = Db::list_cf(&database, &path).map_err(StoreError::during("list the column families"))?;
     let families = names.iter().map(|name| ColumnFamilyDescriptor::new(name, options.family(name, &cache)));
-    Db::open_cf_descriptors_read_only(&database, &path, families, false).ok()
+    Db::open_cf_descriptors_read_only(&database, &path, families, false).map_err(|cause| open_error(&cause))
 }
 
 fn read_meta(db: &Db, codec: &Codec) -> Option<Vec<u8>> {

@@ -48,25 +48,30 @@ struct Receiving {
 }
 
 impl Snapshots {
-    /// Opens the current snapshot.
+    /// Opens the current snapshot. Discards one that is damaged or gone.
     pub(super) fn open(
         db: Arc<Db>,
         directory: Directory,
         current: Current,
         key: Option<DiskKey>,
     ) -> Result<Snapshots, StoreError> {
-        let current_file = match current.snapshot {
-            0 => None,
-            number => Some(open_file(&directory, number, key.as_ref())?),
-        };
-        Ok(Snapshots {
+        let opened = (current.snapshot > 0).then(|| open_file(&directory, current.snapshot, key.as_ref()));
+        let snapshots = Snapshots {
             db,
             directory,
             current: Mutex::new(current),
-            current_file: Mutex::new(current_file),
+            current_file: Mutex::new(None),
             receiving: Mutex::new(None),
             key: Mutex::new(key),
-        })
+        };
+        match opened.transpose() {
+            Err(cause) if cause == damaged() => {
+                tracing::warn!("discarded the snapshot, which is damaged or gone");
+                snapshots.discard(&mut lock(&snapshots.current))?;
+            }
+            opened => *lock(&snapshots.current_file) = opened?,
+        }
+        Ok(snapshots)
     }
 
     pub(super) fn build(&self, tables: &Tables, id: &str) -> Result<SnapshotInfo, StoreError> {
@@ -279,9 +284,14 @@ impl CurrentFile {
     }
 }
 
+/// The error for a damaged snapshot. The tables have all that it had, so the engine builds another.
+pub(super) fn damaged() -> StoreError {
+    StoreError::damaged("the current snapshot")
+}
+
 fn read_failure(cause: io::Error) -> StoreError {
     match cause.kind() {
-        ErrorKind::InvalidData => StoreError::damaged("the current snapshot"),
+        ErrorKind::InvalidData | ErrorKind::UnexpectedEof => damaged(),
         _ => StoreError::engine("read a snapshot", cause),
     }
 }
@@ -289,14 +299,14 @@ fn read_failure(cause: io::Error) -> StoreError {
 /// An invalid snapshot of a peer is rejected. If this node wrote it, the disk is damaged.
 fn as_local_damage(error: StoreError) -> StoreError {
     match error {
-        StoreError::Rejected { .. } => StoreError::damaged("the current snapshot"),
+        StoreError::Rejected { .. } => damaged(),
         other => other,
     }
 }
 
 fn open_file(directory: &Directory, number: u64, key: Option<&DiskKey>) -> Result<CurrentFile, StoreError> {
     let file = File::open(directory.snapshot(number)).map_err(|cause| match cause.kind() {
-        ErrorKind::NotFound => StoreError::damaged("the current snapshot, which is gone,"),
+        ErrorKind::NotFound => damaged(),
         _ => StoreError::engine("open the snapshot", cause),
     })?;
     let file = SnapshotFile::open(file, key).map_err(read_failure)?;

@@ -1,6 +1,7 @@
 //! Damaged bytes, torn tails, and disks that were rolled back.
 
 use std::fs;
+use std::os::unix::fs::FileExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::mpsc;
 use std::thread;
@@ -204,16 +205,52 @@ fn damage_before_the_tail_fails_the_open() {
 }
 
 #[test]
-fn a_lost_or_damaged_snapshot_fails_the_open() {
+fn a_derived_file_that_is_gone_empty_or_changed_is_made_again() {
+    let pristine = populated_directory();
+    let expected = contents(&open(copy_directory(pristine.path()).path()).unwrap()).unwrap();
+    let harms: [fn(&Path); 3] =
+        [|file| fs::remove_file(file).unwrap(), |file| fs::write(file, b"").unwrap(), |file| flip(file, None)];
+    let derived: [fn(&Directory) -> PathBuf; 3] =
+        [|directory| directory.snapshot(1), Directory::high_water, Directory::synced_records];
+
+    for (harm, file) in harms.into_iter().flat_map(|harm| derived.map(|file| (harm, file))) {
+        let copy = copy_directory(pristine.path());
+        harm(&file(&Directory::new(copy.path())));
+        let engine = open(copy.path()).unwrap();
+        assert_eq!(contents(&engine).unwrap(), expected);
+        assert_eq!(engine.snapshots.check(&|| false), Ok(()));
+    }
+}
+
+#[test]
+fn a_running_engine_replaces_a_decayed_write_ahead_log_and_reports_a_decayed_manifest() {
     let harness = RocksHarness::new();
-    harness.engine.commit(vec![put("row", "1")], b"meta".to_vec()).unwrap();
-    harness.engine.build_snapshot("one").unwrap();
-    let directory = copy_directory(harness.directory.path());
-    let file = Directory::new(directory.path()).snapshot(1);
-    fs::write(&file, b"something else").unwrap();
-    assert_eq!(open(directory.path()).err(), Some(StoreError::damaged("the current snapshot")));
-    fs::remove_file(&file).unwrap();
-    assert_eq!(open(directory.path()).err(), Some(StoreError::damaged("the current snapshot, which is gone,")));
+    let engine = &harness.engine;
+    let database = Directory::new(harness.directory.path()).database();
+    append(&**engine, 0..3).unwrap();
+    assert_eq!(engine.decayed_files().unwrap(), [] as [PathBuf; 0]);
+    append(&**engine, 3..6).unwrap();
+
+    let log = files(&database).into_iter().find(|path| path.extension().is_some_and(|extension| extension == "log"));
+    flip(&log.unwrap(), Some(20));
+    assert_eq!(engine.decayed_files().unwrap(), [] as [PathBuf; 0]);
+    assert_eq!(last(&open(copy_directory(harness.directory.path()).path()).unwrap()), Some(5));
+
+    let current = database.join("CURRENT");
+    let manifest = database.join(fs::read_to_string(&current).unwrap().trim());
+    flip(&manifest, Some(20));
+    flip(&current, Some(3));
+    for _ in 0..2 {
+        assert_eq!(engine.decayed_files().unwrap(), [manifest.clone(), current.clone()]);
+    }
+}
+
+/// Flips a bit in place, by default in the middle of the file.
+pub(super) fn flip(file: &Path, offset: Option<usize>) {
+    let bytes = fs::read(file).unwrap();
+    let offset = offset.unwrap_or(bytes.len() / 2);
+    let file = fs::OpenOptions::new().write(true).open(file).unwrap();
+    file.write_all_at(&[bytes[offset] ^ 1], offset as u64).unwrap();
 }
 
 #[test]
@@ -233,7 +270,6 @@ struct Contents {
     committed: Option<Vec<u8>>,
     rows: Vec<crate::Row>,
     meta: Option<Vec<u8>>,
-    snapshot: Option<crate::SnapshotInfo>,
 }
 
 fn contents(engine: &RocksEngine) -> Result<Contents, StoreError> {
@@ -246,7 +282,6 @@ fn contents(engine: &RocksEngine) -> Result<Contents, StoreError> {
         committed: engine.record("committed")?,
         rows: view.scan(b"", b"", usize::MAX)?,
         meta: view.meta()?,
-        snapshot: engine.current_snapshot()?,
     })
 }
 
@@ -278,7 +313,7 @@ fn populated_directory() -> TempDir {
 }
 
 /// Every file below a directory.
-fn files(directory: &Path) -> Vec<PathBuf> {
+pub(super) fn files(directory: &Path) -> Vec<PathBuf> {
     let entries = fs::read_dir(directory).unwrap().map(|entry| entry.unwrap().path());
     entries.flat_map(|path| if path.is_dir() { files(&path) } else { vec![path] }).collect()
 }
@@ -346,7 +381,7 @@ fn a_changed_byte_in_any_file_is_found_or_harmless() {
             .iter()
             .any(|outcome| outcomes.contains_key(&(kind.to_owned(), *outcome)))
     };
-    for kind in ["log", "sst", "MANIFEST", "CURRENT", "snapshot"] {
+    for kind in ["log", "sst", "MANIFEST", "CURRENT"] {
         assert!(found(kind), "no change in a {kind} was found: {outcomes:?}");
     }
 }

@@ -8,3 +8,4 @@ mod install;
 mod preview;
 mod rekey;
 mod rekey_model;
+mod stopped;
