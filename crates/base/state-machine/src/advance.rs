@@ -48,6 +48,7 @@ mod tests {
             proposal,
             origin: NodeId(1),
             stamped_at: Timestamp::from_millis(clock),
+            term: 0,
             traceparent: String::new(),
         };
         let entry = Machine::new().apply(&envelope, tables).expect("known");

@@ -55,6 +55,8 @@ pub struct Envelope {
     pub origin: NodeId,
     /// The leader's clock.
     pub stamped_at: Timestamp,
+    /// The leader's term; 0 until the leader has stamped the proposal.
+    pub term: u64,
     /// W3C's trace context of the call; empty if it is not traced. It has no effect on apply.
     pub traceparent: String,
 }
@@ -65,17 +67,18 @@ impl Envelope {
 
     /// Encodes the envelope as it is.
     pub fn encode(&self) -> Vec<u8> {
-        self.encode_for_log(self.stamped_at, self.traceparent.clone())
+        self.encode_for_log(self.stamped_at, self.term, self.traceparent.clone())
     }
 
-    /// Encodes the envelope with the leader's time, and the trace context of the commit.
-    pub fn encode_for_log(&self, stamped_at: Timestamp, traceparent: String) -> Vec<u8> {
+    /// Encodes the envelope with the leader's time and term, and the trace context of the commit.
+    pub fn encode_for_log(&self, stamped_at: Timestamp, term: u64, traceparent: String) -> Vec<u8> {
         let access = self.proposal.access.iter();
         state::Envelope {
             format: Self::FORMAT,
             request_id: self.proposal.id.0.to_vec(),
             origin: self.origin.0,
             stamped_at: stamped_at.as_millis(),
+            term,
             access: access
                 .map(|a| state::AccessVersion { account: a.account.to_string(), version: a.version })
                 .collect(),
@@ -107,6 +110,7 @@ impl Envelope {
             proposal: Proposal { id: RequestId(id), is_retry: false, access, kind: message.kind, body: message.body },
             origin: NodeId(message.origin),
             stamped_at: Timestamp::from_millis(message.stamped_at),
+            term: message.term,
             traceparent: message.traceparent,
         })
     }
@@ -174,6 +178,7 @@ mod tests {
             },
             origin: NodeId(2),
             stamped_at: Timestamp::from_millis(1_700_000_000_000),
+            term: 0,
             traceparent: String::new(),
         };
         let bytes = envelope.encode();

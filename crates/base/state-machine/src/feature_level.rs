@@ -116,6 +116,10 @@ pub const ROTATION_DETAILS: u32 = 5;
 pub const ACCOUNT_REVOCATIONS: u32 = 5;
 /// From this level on, the names of somebody who has signed in are kept as long as a history goes back.
 pub const REMEMBERED_PEOPLE: u32 = 5;
+/// From this level on, the tables record terms and retired link keys, and a reverted cluster saves backups to a new directory.
+pub const REVERTS: u32 = 5;
+/// From this level on, a grant token needs no epoch of the keyring.
+pub const LASTING_GRANT_TOKENS: u32 = 5;
 /// The highest level that this version knows.
 const NEWEST: u32 = 5;
 

@@ -30,6 +30,7 @@ mod fence;
 pub mod forks;
 mod growth;
 mod guard;
+pub mod history;
 mod ids;
 mod key;
 mod machine;

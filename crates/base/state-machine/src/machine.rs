@@ -3,7 +3,7 @@
 use crate::{
     Applied, Command, Envelope, Growth, Malformed, Outcome, Proposal, Purpose, Refusal, RequestId, SealedRows,
     Timestamp, View, Writes, access_version, advance, by_operator, cluster, deduplication, event_log, feature_level,
-    fence, guard, kind, reset, sealed, shredding, stored_bytes, table_size, transaction, trusted_time,
+    fence, guard, history, kind, reset, sealed, shredding, stored_bytes, table_size, transaction, trusted_time,
 };
 use std::collections::BTreeMap;
 
@@ -168,6 +168,7 @@ impl Machine {
         // `at` can be in the past only for `ResetTime`. If that was rejected, the time must not go back.
         let at = if matches!(outcome, Outcome::Reply(_)) { at } else { at.max(cluster::last_applied_at(view)) };
         cluster::set_applied_at(&mut writes, at);
+        history::note_term(view, &mut writes, envelope);
 
         if !starts_over(&outcome) {
             deduplication::remember(view, &mut writes, at, proposal.account(), proposal.id, &outcome);
@@ -346,7 +347,13 @@ mod tests {
     fn envelope(id: u8, at: u64, access: Vec<AccessVersion>) -> Envelope {
         let body = cluster::Birth::default().encode_to_vec();
         let proposal = Proposal { id: RequestId([id; 16]), is_retry: false, access, kind: cluster::Birth::KIND, body };
-        Envelope { proposal, origin: NodeId(1), stamped_at: Timestamp::from_millis(at), traceparent: String::new() }
+        Envelope {
+            proposal,
+            origin: NodeId(1),
+            stamped_at: Timestamp::from_millis(at),
+            term: 0,
+            traceparent: String::new(),
+        }
     }
 
     #[test]

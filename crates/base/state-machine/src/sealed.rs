@@ -226,8 +226,13 @@ mod tests {
             let id = RequestId([self.next_id; 16]);
             let body = command.encode_to_vec();
             let proposal = Proposal { id, is_retry: false, access: vec![], kind: C::KIND, body };
-            let envelope =
-                Envelope { proposal, origin: NodeId(1), stamped_at: Timestamp::default(), traceparent: String::new() };
+            let envelope = Envelope {
+                proposal,
+                origin: NodeId(1),
+                stamped_at: Timestamp::default(),
+                term: 0,
+                traceparent: String::new(),
+            };
             let entry = self.machine.apply(&envelope, &self.tables).expect("known");
             self.tables.commit(&entry.writes);
             entry.outcome

@@ -144,7 +144,8 @@ impl Replica for Local {
 
     async fn propose(&self, proposal: Proposal) -> Result<Outcome, Unavailable> {
         let mut state = self.lock();
-        let envelope = Envelope { proposal, origin: NodeId(1), stamped_at: state.at, traceparent: String::new() };
+        let envelope =
+            Envelope { proposal, origin: NodeId(1), stamped_at: state.at, term: 0, traceparent: String::new() };
         let entry = self.machine.apply(&envelope, &state.tables).map_err(|_| Unavailable::Poison)?;
         let is_discarded =
             matches!(entry.outcome, Outcome::Refused(_)) && self.discards_rejections.load(Ordering::SeqCst);

@@ -219,7 +219,7 @@ mod tests {
             let proposal =
                 Proposal { id, is_retry: false, access: vec![], kind: C::KIND, body: command.encode_to_vec() };
             let stamped_at = Timestamp::from_millis(START + after);
-            let envelope = Envelope { proposal, origin: NodeId(1), stamped_at, traceparent: String::new() };
+            let envelope = Envelope { proposal, origin: NodeId(1), stamped_at, term: 0, traceparent: String::new() };
             let applied = Machine::new().apply(&envelope, &self.tables).unwrap();
             assert!(matches!(applied.outcome, Outcome::Reply(_)));
             self.tables.commit(&applied.writes);

@@ -112,7 +112,18 @@ impl MemberKeys {
     pub fn identify(self: &Arc<Self>, chain: &[CertificateDer<'_>]) -> Caller {
         let Some(presented) = PresentedChain::read(chain) else { return Caller::fixed(CallerStatus::Unknown) };
         let member_keys = self.clone();
-        Caller::new(move || member_keys.authenticate(&presented))
+        Caller::new(move || match member_keys.authenticate(&presented) {
+            CallerStatus::Unknown if member_keys.is_retired(&presented) => CallerStatus::RetiredKey(presented.name),
+            status => status,
+        })
+    }
+
+    /// True if the tables have recorded that the node has replaced this key.
+    fn is_retired(&self, presented: &PresentedChain) -> bool {
+        let Some((engine, fatal)) = &self.tables else { return false };
+        let row = records::retired_keys_row(presented.name.node);
+        let hashes = EngineView::new(engine.view(), fatal).get(row.as_bytes()).unwrap_or_default();
+        presented.name.cluster == self.cluster && hashes.chunks(presented.key.len()).any(|hash| hash == presented.key)
     }
 
     /// True if a present member has vouched for `key` under `name`. This serves as a member's signature: `key` can be

@@ -58,4 +58,8 @@ impl Transport for PeerTransport {
         let connector = TlsConnector::from(self.0.get().client.clone());
         Ok(Box::new(connector.connect(name, relayed).await?))
     }
+
+    fn has_renewed_key(&self) -> bool {
+        self.0.has_renewed_key()
+    }
 }

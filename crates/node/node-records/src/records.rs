@@ -115,6 +115,11 @@ pub fn node_key(node: NodeId) -> Key {
     Key::cluster(Table::Nodes).number(node.0)
 }
 
+/// The row with the hashes of the link keys that a node has replaced, oldest first.
+pub fn retired_keys_row(node: NodeId) -> Key {
+    Key::cluster(Table::Settings).text("retired-keys").number(node.0)
+}
+
 /// The row of a token.
 pub(crate) fn token_key(token_id: &[u8]) -> Key {
     Key::cluster(Table::JoinTokens).bytes(token_id)

@@ -179,7 +179,9 @@ fn of_settings(label: &str) -> Option<Tracked> {
         "cluster" => Some(CLUSTER),
         "keyring" => Some(KEYRING),
         // The time and the history of one incarnation.
-        "applied_at" | "ahead" | "time" | "incarnation" | "forks" | "lost-writes" => None,
+        "applied_at" | "ahead" | "time" | "incarnation" | "forks" | "lost-writes" | "term" | "terms" => None,
+        // The keys that nodes have now are compared.
+        "retired-keys" => None,
         // The progress of background work.
         "backup" | "materials" | "rekey" | "sealed" | "shred" | "keys-compared" | "region-comparison" => None,
         // The deletions themselves are named.

@@ -56,7 +56,9 @@ impl Node {
             CallerStatus::Member(name) => self.check_member_call(name, header, call),
             CallerStatus::Removed => Err(Rejection::Removed),
             CallerStatus::OtherCluster => Err(Rejection::OtherCluster),
-            CallerStatus::Unknown => return Err(Status::unauthenticated("this call needs a member's certificate")),
+            CallerStatus::RetiredKey(_) | CallerStatus::Unknown => {
+                return Err(Status::unauthenticated("this call needs a member's certificate"));
+            }
         };
         checked.map_err(|rejection| report_rejection(rejection, status, header))
     }

@@ -10,6 +10,8 @@ pub enum CallerStatus {
     Member(PeerName),
     /// It was a member, and was removed from the cluster.
     Removed,
+    /// It shows a key that this member has replaced: a disk that was rolled back, or a stolen one.
+    RetiredKey(PeerName),
     /// A node of a cluster that serves another Region, and that the configuration names.
     OtherCluster,
     /// It sent no certificate, or one whose key is not the key of a member.

@@ -54,7 +54,7 @@ pub(crate) struct PeerConnections {
     pub(crate) me: NodeId,
     cluster: ClusterId,
     incarnation: Incarnation,
-    transport: Arc<dyn Transport>,
+    pub(crate) transport: Arc<dyn Transport>,
     pub(crate) clocks: Arc<Clocks>,
     /// The known states of the peers' disks.
     pub(crate) disk_history: Arc<DiskHistory>,

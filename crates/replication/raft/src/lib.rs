@@ -56,7 +56,9 @@ pub use admission::Shortage;
 pub use caller::{Caller, CallerStatus};
 pub use changes::Changes;
 pub use config::{Config, Eviction, Parts, Timing};
-pub use consensus::{LogEnd, SavedState, StoredFormat, commands_after, continue_alone, log_end, stored_formats};
+pub use consensus::{
+    LogEnd, SavedState, StoredFormat, commands_after, continue_alone, log_end, read_entry, stored_formats,
+};
 pub use disk_space::DiskSpace;
 pub use fatal::Fatal;
 pub use incarnation::Incarnation;

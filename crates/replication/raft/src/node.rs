@@ -217,6 +217,15 @@ impl Node {
         self.consensus.observed().borrow().leader.map(NodeId)
     }
 
+    /// True if this node remembers enough of a peer's disk to know that its own log has every entry that the peer has
+    /// acknowledged. `synced` is the last index that the peer has synced, if that is known.
+    pub fn has_all_entries_of(&self, peer: NodeId, synced: Option<u64>) -> bool {
+        let observed = self.consensus.observed();
+        let now = observed.borrow();
+        let led_term = (now.role == crate::Role::Leader).then_some(now.term);
+        self.connections.disk_history.has_all_entries_of(peer.0, synced, led_term)
+    }
+
     /// True when the node is a member of a cluster.
     pub fn is_initialized(&self) -> bool {
         !self.consensus.observed().borrow().voters.is_empty()

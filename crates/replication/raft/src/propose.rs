@@ -52,6 +52,7 @@ impl Node {
             proposal,
             origin: self.id(),
             stamped_at: self.parts.clock.now(),
+            term: 0,
             traceparent: telemetry::context(),
         };
         faults::point("raft.propose.tried");
@@ -152,18 +153,18 @@ impl Node {
         // Read the clock once, for both the skew check and the timestamp: it may jump between two readings.
         let clocks = &self.connections.clocks;
         let now = clocks.now_millis();
-        let may_lead = {
+        let term = {
             let observed = self.consensus.observed();
             let state = observed.borrow();
-            state.role == Role::Leader && clocks.check_reading(now, self.id().0, &state.voters) == ClockCheck::Fine
+            if state.role != Role::Leader || clocks.check_reading(now, self.id().0, &state.voters) != ClockCheck::Fine {
+                return Err(WriteFailure::NotLeading);
+            }
+            state.term
         };
-        if !may_lead {
-            return Err(WriteFailure::NotLeading);
-        }
 
         self.admit(envelope)?;
 
-        let entry = envelope.encode_for_log(Timestamp::from_millis(now), telemetry::context());
+        let entry = envelope.encode_for_log(Timestamp::from_millis(now), term, telemetry::context());
         faults::point("raft.propose.stamped");
         // Boxed, so that the future of a proposal is small. It is wiped when it is freed.
         Box::pin(self.consensus.write(entry.into())).await

@@ -36,6 +36,8 @@ use tonic::Status;
 use tonic::service::Routes;
 use tower::ServiceExt as _;
 
+/// The only call that a retired key may make.
+const RECALL_PATH: &str = "/lockstep.raft.v1.RaftPeer/Recall";
 /// Pause after a failed accept, for example when file descriptors are exhausted.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
 /// Time for calls to end after the port was closed.
@@ -202,14 +204,18 @@ impl Port {
         let is_allowed = match status {
             CallerStatus::Member(_) => true,
             CallerStatus::OtherCluster => self.other_clusters_paths.contains(&request.uri().path()),
-            CallerStatus::Removed | CallerStatus::Unknown => false,
+            CallerStatus::RetiredKey(_) | CallerStatus::Removed | CallerStatus::Unknown => false,
         };
         if is_allowed {
             request.extensions_mut().insert(caller.clone());
             return Box::pin(self.router.clone().oneshot(Arrivals::observe(request)));
         }
 
-        if self.open_paths.contains(&request.uri().path()) {
+        let asks_for_rollback = matches!(status, CallerStatus::RetiredKey(_)) && request.uri().path() == RECALL_PATH;
+        if asks_for_rollback {
+            request.extensions_mut().insert(caller.clone());
+        }
+        if asks_for_rollback || self.open_paths.contains(&request.uri().path()) {
             request.extensions_mut().insert(from);
             let request = request.map(|body| Body::new(Limited::new(body, UNAUTHENTICATED_BYTES_MAX)));
             return Box::pin(self.router.clone().oneshot(request));

@@ -7,7 +7,7 @@ use crate::limits::MESSAGE_BYTES_MAX;
 use crate::wire::exchange_request::Call;
 use crate::wire::exchange_response::Reply;
 use crate::wire::raft_peer_server::{RaftPeer, RaftPeerServer};
-use crate::{Caller, Node, NodeSlot, wire};
+use crate::{Caller, CallerStatus, Node, NodeSlot, wire};
 use futures::StreamExt as _;
 use futures::stream::BoxStream;
 use state_machine::NodeId;
@@ -198,7 +198,10 @@ impl RaftPeer for PeerService {
     }
 
     async fn recall(&self, request: Request<wire::RecallRequest>) -> RpcResult<wire::RecallResponse> {
+        if let Some(CallerStatus::RetiredKey(_)) = request.extensions().get().map(Caller::status) {
+            return Ok(Response::new(wire::RecallResponse { is_key_retired: true, ..Default::default() }));
+        }
         let (node, from, _) = self.authorize(request, |r| r.header.as_ref(), CallKind::Consensus)?;
-        Ok(Response::new(node.connections.disk_history.recall(from.0)))
+        node.consensus.recall(from.0).map(Response::new)
     }
 }

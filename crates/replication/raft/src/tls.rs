@@ -4,6 +4,7 @@ use crate::Caller;
 use arc_swap::ArcSwap;
 use rustls_pki_types::CertificateDer;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 /// Identifies the caller by the certificate chain of an incoming connection.
 pub type Identify = Arc<dyn Fn(&[CertificateDer<'_>]) -> Caller + Send + Sync>;
@@ -20,21 +21,30 @@ pub struct PeerTls {
 }
 
 /// [`PeerTls`] that can be replaced: new connections use the new one.
-pub struct SharedTls(ArcSwap<PeerTls>);
+pub struct SharedTls {
+    current: ArcSwap<PeerTls>,
+    is_replaced: AtomicBool,
+}
 
 impl SharedTls {
     /// Starts with `tls`.
     pub fn new(tls: PeerTls) -> Self {
-        Self(ArcSwap::from_pointee(tls))
+        Self { current: ArcSwap::from_pointee(tls), is_replaced: AtomicBool::new(false) }
     }
 
     /// Replaces the configuration.
     pub fn set(&self, tls: PeerTls) {
-        self.0.store(Arc::new(tls));
+        self.is_replaced.store(true, Ordering::SeqCst);
+        self.current.store(Arc::new(tls));
+    }
+
+    /// True once [`Self::set`] was called.
+    pub(crate) fn is_replaced(&self) -> bool {
+        self.is_replaced.load(Ordering::SeqCst)
     }
 
     /// The configuration for new connections.
     pub fn get(&self) -> Arc<PeerTls> {
-        self.0.load_full()
+        self.current.load_full()
     }
 }

@@ -29,6 +29,11 @@ pub trait Transport: Send + Sync {
     /// # Errors
     /// If the connection fails, or another node responds.
     async fn connect(&self, address: &str, peer: PeerName) -> io::Result<Connection>;
+
+    /// True if this node has got another key since it started. An older connection may still show the previous one.
+    fn has_renewed_key(&self) -> bool {
+        false
+    }
 }
 
 /// The handshake of an incoming connection, which identifies the caller. Runs while further connections are accepted.
@@ -52,6 +57,10 @@ impl Transport for SharedTls {
         let name = ServerName::try_from(peer.to_string()).expect("a peer's name is a DNS name");
         let client = Arc::clone(&self.get().client);
         Ok(Box::new(TlsConnector::from(client).connect(name, tcp).await?))
+    }
+
+    fn has_renewed_key(&self) -> bool {
+        self.is_replaced()
     }
 }
 

@@ -72,8 +72,13 @@ fn draft(tables: &Tables, withdrawals: &[(&str, u64)]) -> (Proposal, Vec<bool>) 
 }
 
 fn apply(tables: &mut Tables, proposal: &Proposal) -> Result<Outcome, Malformed> {
-    let envelope =
-        Envelope { proposal: proposal.clone(), origin: NodeId(1), stamped_at: NOW, traceparent: String::new() };
+    let envelope = Envelope {
+        proposal: proposal.clone(),
+        origin: NodeId(1),
+        stamped_at: NOW,
+        term: 0,
+        traceparent: String::new(),
+    };
     let applied = machine().apply(&envelope, tables)?;
     tables.commit(&applied.writes);
     Ok(applied.outcome)

@@ -82,7 +82,7 @@ impl State {
         self.entries += 1;
         let proposal = Proposal { id: RequestId(self.entries.to_be_bytes()), ..proposal };
         let stamped_at = Timestamp::from_millis(1);
-        let envelope = Envelope { proposal, origin: NodeId(1), stamped_at, traceparent: String::new() };
+        let envelope = Envelope { proposal, origin: NodeId(1), stamped_at, term: 0, traceparent: String::new() };
         let dry_run = self.machine.dry_run(&envelope, &self.tables).expect("known");
         let entry = self.machine.apply(&envelope, &self.tables).expect("known");
         self.tables.commit(&entry.writes);

@@ -5,6 +5,7 @@ use super::types::{Entry, LeaderId, LogId, Membership, Payload, Proposed, Types,
 use crate::{Member, wire};
 use openraft::raft::{AppendEntriesRequest, AppendError, AppendResult, VoteRequest, VoteResponse};
 use prost::Message as _;
+use state_machine::history::History;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Format number of [`wire::Entry`].
@@ -41,6 +42,10 @@ pub(super) fn log_id(id: &LogId) -> wire::LogId {
 
 pub(super) fn read_log_id(id: wire::LogId) -> Decoded<LogId> {
     Ok(LogId { leader_id: read_leader_id(id.leader)?, index: id.index })
+}
+
+pub(super) fn read_history(bytes: Option<Vec<u8>>) -> Result<Option<History>, Undecodable> {
+    bytes.map(|bytes| History::decode(bytes.as_slice()).map_err(|_| Undecodable("history"))).transpose()
 }
 
 pub(super) fn read_log_id_option(id: Option<wire::LogId>) -> Decoded<Option<LogId>> {

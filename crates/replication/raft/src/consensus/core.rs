@@ -7,7 +7,7 @@ use super::group_commit::GroupCommit;
 use super::log::Log;
 use super::machine::StateMachine;
 use super::network::Network;
-use super::rollback_check;
+use super::rollback_check::{self, CheckError};
 use super::snapshot_receiver::PartialSnapshot;
 use super::snapshot_sender::SnapshotSource;
 use super::types::{LogId, Raft, Types};
@@ -111,11 +111,13 @@ impl Consensus {
         let log = Log::new(Arc::clone(&parts.engine), parts.fatal.clone(), Arc::clone(&connections.disk_history));
 
         // The check runs before Raft starts, because a node whose disk was rolled back must not vote.
-        let seen = log.clone().seen().map_err(distrusted)?;
         let mut others = machine.others(config.member.node_id);
         others.retain(|peer| !config.left_behind.contains(&peer.id()));
-        let silent = rollback_check::check_before_start(&connections, others, seen).await;
-        let silent = silent.map_err(|rolled_back| StartError::Distrusted(rolled_back.to_string()))?;
+        let silent =
+            rollback_check::check_before_start(&connections, others, &log).await.map_err(|failure| match failure {
+                CheckError::Distrusted(cause) => StartError::Distrusted(cause.to_string()),
+                CheckError::Disk(error) => distrusted(error),
+            })?;
 
         let own_log = log.clone();
         let syncs = Arc::clone(&log.syncs);
@@ -224,14 +226,15 @@ async fn finish_rollback_check(
     stopping: CancellationToken,
 ) {
     let is_member = |peer: &Member| observed.borrow().members.contains_key(&peer.node_id);
-    let read_disk = || log.seen().map_err(|error| log.fatal.disk(&error)).ok();
-    let check = rollback_check::retry_until_all_respond(&connections, silent, is_member, read_disk);
+    let check = rollback_check::retry_until_all_respond(&connections, silent, is_member, &log);
     let result = tokio::select! {
         result = check => result,
         () = stopping.cancelled() => return,
     };
-    if let Err(rolled_back) = result {
-        log.fatal.distrust(rolled_back);
+    match result {
+        Ok(()) => {}
+        Err(CheckError::Distrusted(cause)) => log.fatal.distrust(cause),
+        Err(CheckError::Disk(error)) => drop(log.fatal.disk(&error)),
     }
 }
 

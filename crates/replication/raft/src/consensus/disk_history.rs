@@ -5,9 +5,7 @@
 //! other's votes. All of this is kept in memory. A starting node asks all members. If its disk once held more than now, it must
 //! not vote: it could undo acknowledged entries, or vote twice in a term.
 
-use super::codec;
 use super::types::LogId;
-use crate::wire;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -21,6 +19,8 @@ pub(crate) struct DiskHistory {
     own: Mutex<Option<LogId>>,
     /// The last entry that a leader remembered of this disk, and that was found on it.
     confirmed: Mutex<Option<LogId>>,
+    /// The last entry that a peer has reported as applied in the rollback check.
+    committed: Mutex<Option<LogId>>,
 }
 
 /// The disk positions that a leader sends to a peer.
@@ -136,14 +136,28 @@ impl DiskHistory {
         self.of(peer).held.is_some_and(|held| index <= held.index)
     }
 
-    fn of(&self, peer: u64) -> Seen {
-        self.lock().get(&peer).copied().unwrap_or_default()
+    /// Records that a peer has applied this entry.
+    pub(super) fn record_committed(&self, applied: Option<LogId>) {
+        let mut committed = self.committed.lock().unwrap_or_else(PoisonError::into_inner);
+        *committed = applied.max(*committed);
     }
 
-    /// The response to the rollback check of `peer`.
-    pub(crate) fn recall(&self, peer: u64) -> wire::RecallResponse {
-        let seen = self.of(peer);
-        wire::RecallResponse { held: seen.held.as_ref().map(codec::log_id), term: seen.term }
+    /// True if a log that ends at `last` lacks an entry that a peer has applied. Raft elects no such node, unless the disks of
+    /// a majority were rolled back. They must then wait for the node that has the entry.
+    pub(super) fn lacks_committed(&self, last: Option<LogId>) -> bool {
+        last < *self.committed.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// See [`crate::Node::has_all_entries_of`]. `led_term` is the term in which this node leads.
+    pub(crate) fn has_all_entries_of(&self, peer: u64, synced: Option<u64>, led_term: Option<u64>) -> bool {
+        let Some(held) = self.of(peer).held else { return false };
+        // A log that has an entry of the present leader has later ones only from that leader.
+        led_term == Some(held.leader_id.term) || synced.is_some_and(|synced| synced <= held.index)
+    }
+
+    /// What this node remembers of the disk of `peer`.
+    pub(super) fn of(&self, peer: u64) -> Seen {
+        self.lock().get(&peer).copied().unwrap_or_default()
     }
 
     fn lock(&self) -> MutexGuard<'_, BTreeMap<u64, Seen>> {
@@ -193,6 +207,27 @@ mod tests {
         check(id(3, 10), id(3, 9), true);
         disk_history.synced(id(3, 12));
         check(id(3, 12), None, false);
+    }
+
+    #[test]
+    fn a_log_has_all_entries_of_a_peer_that_has_followed_its_leader_or_synced_no_more() {
+        let disk_history = DiskHistory::default();
+        assert!(!disk_history.has_all_entries_of(2, Some(0), Some(3)), "the peer was never seen");
+        disk_history.record_match(2, id(3, 8), id(3, 8), 4);
+        for (synced, led_term, expected) in
+            [(None, Some(3), true), (Some(8), None, true), (Some(9), Some(4), false), (None, None, false)]
+        {
+            assert_eq!(disk_history.has_all_entries_of(2, synced, led_term), expected, "{synced:?} {led_term:?}");
+        }
+    }
+
+    #[test]
+    fn a_candidate_needs_every_entry_that_a_peer_has_applied() {
+        let disk_history = DiskHistory::default();
+        assert!(!disk_history.lacks_committed(None));
+        disk_history.record_committed(id(3, 9));
+        disk_history.record_committed(id(3, 2));
+        assert!(disk_history.lacks_committed(id(3, 8)) && !disk_history.lacks_committed(id(3, 9)));
     }
 
     #[test]

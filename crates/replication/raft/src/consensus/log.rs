@@ -11,14 +11,16 @@ use super::codec;
 use super::disk_history::{DiskHistory, Seen};
 use super::own_sync::OwnSync;
 use super::recent::Recent;
+use super::rollback_check::Distrust;
 use super::types::{Entry, LogId, Payload, Types, Vote};
 use crate::blocking::run_blocking;
 use crate::slow_disk::Syncs;
-use crate::{Fatal, wire};
+use crate::{EngineView, Fatal, wire};
 use openraft::storage::{IOFlushed, LogState, RaftLogReader, RaftLogStorage};
 use openraft::{LogIdOptionExt, OptionalSend};
 use prost::Message as _;
 use state_machine::Envelope;
+use state_machine::history::History;
 use std::fmt::Debug;
 use std::io;
 use std::ops::{Bound, RangeBounds};
@@ -133,6 +135,13 @@ impl Log {
         }
 
         Ok(Seen { held, term: self.stored_vote_term()? })
+    }
+
+    /// The last applied entry and the history of the tables, from one view.
+    pub(super) fn applied(&self) -> Result<(Option<LogId>, History), StoreError> {
+        let tables = self.engine.view();
+        let state = AppliedState::decode(tables.meta()?.as_deref()).map_err(|_| undecodable("the state"))?;
+        Ok((state.applied, History::of(&EngineView::new(tables, &self.fatal))))
     }
 
     fn stored_purged_position(&self) -> Result<Option<LogId>, StoreError> {
@@ -250,7 +259,14 @@ impl RaftLogStorage<Types> for Log {
     }
 
     async fn truncate_after(&mut self, last: Option<LogId>) -> io::Result<()> {
+        // A leader has every committed entry, unless it was elected by disks that were rolled back.
+        let (applied, _) = self.applied().map_err(|error| self.fatal.disk(&error))?;
         let first_gone = last.next_index();
+        if first_gone < applied.next_index() {
+            self.fatal.distrust(Distrust::Abandoned);
+            return Err(io::Error::other(Distrust::Abandoned));
+        }
+
         self.recent().truncate_from(first_gone);
         faults::point("raft.truncate.begun");
         self.blocking(move |engine| engine.truncate_from(first_gone)).await?;

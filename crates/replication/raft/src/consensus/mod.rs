@@ -39,6 +39,6 @@ pub(crate) use exposed::Exposed;
 pub use formats::{StoredFormat, stored_formats};
 pub(crate) use late_acks::LateAcks;
 pub(crate) use read_index::NotLeading;
-pub use recovery::{LogEnd, commands_after, continue_alone, log_end};
+pub use recovery::{LogEnd, commands_after, continue_alone, log_end, read_entry};
 pub use saved_state::SavedState;
 pub(crate) use snapshot_receiver::Reception;

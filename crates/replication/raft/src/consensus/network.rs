@@ -1,6 +1,7 @@
 //! Implements openraft's network.
 
 use super::codec::{self, Undecodable};
+use super::protocol::LACKS_COMMITTED;
 use super::snapshot::{Snapshot, SnapshotData};
 use super::snapshot_sender;
 use super::types::{LogId, Payload, Types, Vote};
@@ -82,6 +83,13 @@ fn timeout_error(what: &str) -> RPCError<Types> {
 }
 
 impl Peer {
+    fn vote_request(&self, request: &VoteRequest<Types>) -> Result<wire::VoteRequest, RPCError<Types>> {
+        if self.network.connections.disk_history.lacks_committed(request.last_log_id) {
+            return Err(RPCError::Network(NetworkError::from_string(LACKS_COMMITTED)));
+        }
+        Ok(codec::vote_request(self.header(), request))
+    }
+
     fn client(&self, kind: ConnectionKind) -> PeerClient {
         self.network.connections.client(&self.member, kind)
     }
@@ -306,7 +314,7 @@ impl RaftNetworkV2<Types> for Peer {
         request: VoteRequest<Types>,
         option: RPCOption,
     ) -> Result<VoteResponse<Types>, RPCError<Types>> {
-        let message = codec::vote_request(self.header(), &request);
+        let message = self.vote_request(&request)?;
         let sent_at = Instant::now();
         let mut client = self.client(ConnectionKind::Control);
         let response = self.call(option.hard_ttl(), client.vote(message)).await?;
@@ -324,7 +332,7 @@ impl RaftNetworkV2<Types> for Peer {
         request: VoteRequest<Types>,
         option: RPCOption,
     ) -> Result<VoteResponse<Types>, RPCError<Types>> {
-        let message = codec::vote_request(self.header(), &request);
+        let message = self.vote_request(&request)?;
         let mut client = self.client(ConnectionKind::Control);
         let response = self.call(option.hard_ttl(), client.pre_vote(message)).await?;
         codec::read_vote_response(response).map_err(decode_error)

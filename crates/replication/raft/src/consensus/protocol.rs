@@ -7,7 +7,8 @@ use super::types::{Entry, LogId, Payload, Types};
 use crate::connections::PeerConnections;
 use crate::{DiskSpace, wire};
 use futures::{Stream, StreamExt as _};
-use openraft::raft::{AppendEntriesRequest, TransferLeaderError, TransferLeaderRequest};
+use openraft::raft::{AppendEntriesRequest, TransferLeaderError, TransferLeaderRequest, VoteRequest};
+use prost::Message as _;
 use std::fmt::Display;
 use std::future::ready;
 use std::pin::pin;
@@ -18,6 +19,9 @@ use tonic::Status;
 
 /// Error for the sender of log entries or of a snapshot.
 pub(super) const DISK_FULL: &str = "there is no space left on this node's disk";
+
+/// Error for a candidate.
+pub(super) const LACKS_COMMITTED: &str = "the candidate lacks entries that another node has applied";
 
 /// Pending responses of one stream.
 const APPENDS_OUTSTANDING_MAX: usize = 64;
@@ -90,7 +94,7 @@ impl Consensus {
     }
 
     pub(crate) async fn vote(&self, request: wire::VoteRequest) -> Result<wire::VoteResponse, Status> {
-        let request = codec::read_vote_request(request, self.log.vote())?;
+        let request = self.read_vote_request(request)?;
         self.connections.disk_history.record_vote(request.vote.leader_id.node_id, request.vote.leader_id.term);
         let response = self.raft.vote(request).await.map_err(stopped)?;
         faults::point("raft.vote.answering");
@@ -98,9 +102,30 @@ impl Consensus {
     }
 
     pub(crate) async fn pre_vote(&self, request: wire::VoteRequest) -> Result<wire::VoteResponse, Status> {
-        let request = codec::read_vote_request(request, self.log.vote())?;
+        let request = self.read_vote_request(request)?;
         let response = self.raft.pre_vote(request).await.map_err(stopped)?;
         Ok(codec::vote_response(self.clock(), &response))
+    }
+
+    fn read_vote_request(&self, request: wire::VoteRequest) -> Result<VoteRequest<Types>, Status> {
+        let request = codec::read_vote_request(request, self.log.vote())?;
+        if self.connections.disk_history.lacks_committed(request.last_log_id) {
+            return Err(Status::failed_precondition(LACKS_COMMITTED));
+        }
+        Ok(request)
+    }
+
+    /// Responds to the rollback check of `peer`.
+    pub(crate) fn recall(&self, peer: u64) -> Result<wire::RecallResponse, Status> {
+        let seen = self.connections.disk_history.of(peer);
+        let (applied, history) = self.log.applied().map_err(|error| stopped(self.fatal.disk(&error)))?;
+        Ok(wire::RecallResponse {
+            held: seen.held.as_ref().map(codec::log_id),
+            term: seen.term,
+            is_key_retired: false,
+            applied: applied.as_ref().map(codec::log_id),
+            history: Some(history.encode_to_vec()),
+        })
     }
 
     pub(crate) async fn handle_transfer(

@@ -57,15 +57,21 @@ pub fn commands_after(engine: &Arc<dyn Engine>, fatal: &Fatal, applied: u64) -> 
         return Ok(Vec::new());
     }
 
-    let log = Log::new(Arc::clone(engine), fatal.clone(), Arc::default());
-    let mut commands = Vec::new();
-    for entry in log.read(applied + 1, last_index + 1, usize::MAX)? {
-        match &entry.payload {
-            Payload::Normal(proposed) => commands.push(Envelope::decode(&proposed.0).map_err(io::Error::other)?),
-            Payload::Blank | Payload::Membership(_) => {}
-        }
-    }
-    Ok(commands)
+    let entries = engine.entries(applied + 1, last_index + 1, usize::MAX).map_err(|error| fatal.disk(&error))?;
+    entries.iter().filter_map(|entry| read_entry(entry).map(|(_, command)| command).transpose()).collect()
+}
+
+/// Decodes a stored entry: its position, and its command if it has one.
+///
+/// # Errors
+/// If another version wrote it.
+pub fn read_entry(stored: &LogEntry) -> io::Result<(LogEnd, Option<Envelope>)> {
+    let Entry { log_id, payload } = codec::decode_entry(&stored.bytes).map_err(io::Error::other)?;
+    let command = match &payload {
+        Payload::Normal(proposed) => Some(Envelope::decode(&proposed.0).map_err(io::Error::other)?),
+        Payload::Blank | Payload::Membership(_) => None,
+    };
+    Ok((LogEnd { term: log_id.leader_id.term, leader: log_id.leader_id.node_id, index: log_id.index }, command))
 }
 
 /// Appends a membership with the single voter `member`, and with `learners`. Durable on return.

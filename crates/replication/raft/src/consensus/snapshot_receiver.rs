@@ -4,6 +4,7 @@ use super::applied_state::AppliedState;
 use super::codec::{self, Undecodable};
 use super::core::Consensus;
 use super::protocol::{DISK_FULL, stopped};
+use super::rollback_check::Distrust;
 use super::snapshot::SnapshotData;
 use super::types::Vote;
 use crate::blocking::run_blocking;
@@ -44,6 +45,13 @@ impl Reception {
         };
         if consensus.connections.disk_spaces.own() != DiskSpace::Enough {
             return Err(Status::resource_exhausted(DISK_FULL));
+        }
+
+        // The snapshot would replace the only copy of this node's last writes.
+        let (_, own) = consensus.log.applied().map_err(|error| stopped(consensus.fatal.disk(&error)))?;
+        if codec::read_history(first.history)?.is_some_and(|leaders| own.parts_from(&leaders)) {
+            consensus.fatal.distrust(Distrust::Abandoned);
+            return Err(stopped(Distrust::Abandoned));
         }
 
         let vote = codec::read_vote(first.vote)?;

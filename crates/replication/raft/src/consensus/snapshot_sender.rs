@@ -7,9 +7,11 @@ use crate::blocking::run_blocking;
 use crate::connections::{ConnectionKind, PeerClient, PeerConnections};
 use crate::limits::{SNAPSHOT_INSTALL_TIME_MAX, SNAPSHOT_PIECE_BYTES, STREAM_STALL_MAX};
 use crate::wire::snapshot_progress::Step;
-use crate::{Fatal, Member, wire};
+use crate::{EngineView, Fatal, Member, wire};
 use futures::{Stream, StreamExt as _};
 use openraft::errors::{NetworkError, ReplicationClosed, StreamingError, Unreachable};
+use prost::Message as _;
+use state_machine::history::History;
 use std::sync::Arc;
 use store::Engine;
 use tokio::sync::mpsc;
@@ -48,6 +50,7 @@ pub(super) async fn send(
         vote: Some(codec::vote(&vote)),
         id,
         state: prost::Message::decode(info.meta.as_slice()).ok(),
+        history: Some(History::of(&EngineView::new(source.engine.view(), &source.fatal)).encode_to_vec()),
         ..Default::default()
     };
 

@@ -3,8 +3,12 @@
 //! Each command names the state that it changes. A late one, after another renewal, is rejected.
 
 use crate::base::messages::v1::{NodeRecord, RenewNodeKey, SettleNodeKey};
+use crypto::KeyHash;
 use node_records::records::{self, command, node_key, refusal};
-use state_machine::{Applied, Command, NodeId, Refusal, Timestamp, View, Writes};
+use state_machine::{Applied, Command, NodeId, Refusal, Timestamp, View, Writes, feature_level};
+
+/// How many replaced keys of each node the tables keep.
+const RETIRED_KEYS_MAX: usize = 64;
 
 impl Command for RenewNodeKey {
     const KIND: u32 = command::RENEW_NODE_KEY;
@@ -41,6 +45,13 @@ impl Command for SettleNodeKey {
         let settled = NodeRecord { public_key_hash: self.held_hash, former_key_hash: Vec::new(), ..record };
         let mut writes = Writes::new();
         writes.put_message(node_key(id), &settled);
+
+        // A node that shows the dropped key again has a disk that was rolled back.
+        if feature_level::is_reached(view, feature_level::REVERTS) {
+            let row = records::retired_keys_row(id);
+            let hashes = [view.get(row.as_bytes()).unwrap_or_default(), self.dropped_hash].concat();
+            writes.put(row, &hashes[hashes.len().saturating_sub(RETIRED_KEYS_MAX * size_of::<KeyHash>())..]);
+        }
         Ok(writes.into())
     }
 }
