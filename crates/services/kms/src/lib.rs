@@ -20,6 +20,7 @@ mod error;
 mod expiry_metric;
 mod forked_material;
 mod grant;
+mod grant_token;
 mod imported_key;
 mod inner_calls;
 mod inventory;

@@ -20,9 +20,6 @@ use proto::kms::v1::{CreateGrantRequest, CreateGrantResponse, GrantConstraints, 
 use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, feature_level, kind};
 use std::sync::Arc;
 
-/// The scope of grant tokens.
-pub(crate) const TOKEN_SCOPE: [&str; 2] = ["kms", "GrantToken"];
-
 pub(crate) async fn run(
     kms: Arc<Kms>,
     call: Call,
@@ -69,7 +66,7 @@ pub(crate) async fn run(
     // A grant token names its grant by account, key and id, which are the fields of a `DeleteGrantCommand`.
     let token_content =
         DeleteGrantCommand { account: path.account.to_string(), key_id: path.key_id, grant_id: grant_id.clone() };
-    let token = kms.host.vault.seal_token(&TOKEN_SCOPE, &token_content.encode_to_vec())?;
+    let token = crate::grant_token::issue(&kms, &token_content)?;
     Ok(CreateGrantResponse { grant_token: Some(token), grant_id: Some(grant_id) })
 }
 

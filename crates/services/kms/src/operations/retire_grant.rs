@@ -4,15 +4,12 @@
 
 use crate::key::Key;
 use crate::key_name::{KeyName, KeyPath};
-use crate::operations::create_grant::TOKEN_SCOPE;
 use crate::symmetric::check_dry_run;
 use crate::tables::state::DeleteGrantCommand;
 use crate::tables::{self, GrantRecord};
-use crate::{Kms, KmsError, conditions, grant};
+use crate::{Kms, KmsError, conditions, grant, grant_token};
 use access::Denied;
-use crypto::CryptoError;
 use operation::{Call, Conditions, Permit, Resource, one, tag};
-use prost::Message;
 use proto::kms::v1::{RetireGrantRequest, RetireGrantResponse};
 use state_machine::View;
 use std::sync::Arc;
@@ -54,13 +51,7 @@ pub(crate) async fn run(
 /// The grant in the request, named by its token, or by its key and its id.
 fn named_grant(kms: &Kms, call: &Call, request: &RetireGrantRequest) -> Result<DeleteGrantCommand, KmsError> {
     match (&request.grant_token, &request.key_id, &request.grant_id) {
-        (Some(token), None, None) => {
-            let named = kms.host.vault.open_token(&TOKEN_SCOPE, token).map_err(|error| match error {
-                CryptoError::InvalidCiphertext => KmsError::InvalidGrantToken,
-                error => error.into(),
-            })?;
-            Ok(DeleteGrantCommand::decode(named.as_slice()).expect("a token that opens was made here"))
-        }
+        (Some(token), None, None) => grant_token::read(kms, token),
         (None, Some(key_id), Some(grant_id)) => {
             let KeyPath { account, key_id, .. } = KeyPath::parse(key_id, call)?;
             grant::check_id(grant_id)?;
