@@ -370,6 +370,13 @@ groups:
           summary: "{{ $labels.zone }} knows a file or backup with writes that the cluster lacks; shredding waits for it"
           runbook: "https://lockstep.example:8443/console/deploy/runbook.md#lost-writes"
 
+      - alert: LockstepReverted
+        expr: lockstep_problem{problem="reverted"} == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "the cluster has gone back to an earlier state, and lacks changes that its backups have"
+          runbook: "https://lockstep.example:8443/console/deploy/runbook.md#reverted"
+
       - alert: LockstepIdentitiesDiffer
         expr: lockstep_problem{problem="identities"} == 1
         for: 1m

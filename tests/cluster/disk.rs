@@ -28,7 +28,7 @@ struct Damage {
 }
 
 // `flip(file, n, bit)` flips that bit of the byte at 1/n of the file's length.
-const DAMAGES: [Damage; 8] = [
+const DAMAGES: [Damage; 6] = [
     Damage {
         what: "the database is gone",
         inflict: |data| Ok(std::fs::remove_dir_all(data.join("db"))?),
@@ -45,7 +45,7 @@ const DAMAGES: [Damage; 8] = [
     Damage {
         what: "the end of the write-ahead log is gone",
         inflict: |data| truncate(&newest(&database(data), "log")?),
-        reasons: &["was synced up to entry", "the current snapshot, which is gone", "lacks a record that was synced"],
+        reasons: &["was synced up to entry", "lacks a record that was synced"],
     },
     Damage {
         what: "a bit of the write-ahead log is flipped",
@@ -61,16 +61,6 @@ const DAMAGES: [Damage; 8] = [
         what: "a bit of the manifest is flipped",
         inflict: |data| flip(&newest(&database(data), "MANIFEST")?, 2, 2),
         reasons: &["MANIFEST"],
-    },
-    Damage {
-        what: "a bit of the snapshot is flipped",
-        inflict: |data| flip(&newest(&data.join("db/snapshots"), "snapshot")?, 2, 2),
-        reasons: &["snapshot is"],
-    },
-    Damage {
-        what: "the high-water mark is overwritten",
-        inflict: |data| Ok(std::fs::write(data.join("db/high-water"), [7; 8192])?),
-        reasons: &["the high-water mark is damaged"],
     },
 ];
 
@@ -254,6 +244,7 @@ async fn rebuild(cluster: &Cluster) -> Result<()> {
     let new = response["node_id"].as_u64();
     let old = response["replaces"].as_u64();
     ensure!(new > old && old > Some(0), "{response}");
+    ensure!(response["kept_file"].is_null(), "the peers have all that it had: {response}");
     cluster.wait_ready(2)?;
     cluster.wait_voters(3)?;
     ensure!(Some(cluster.status(2)?.id) == new, "it is another one: {:?}", cluster.status(2)?);

@@ -114,7 +114,7 @@ async fn root_keys_from_old_tickets_open_no_new_backup() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_replacement_waits_for_a_broken_seal_and_for_nodes_that_are_down() -> Result<()> {
+async fn a_replacement_rejects_a_broken_seal_and_waits_for_nodes_that_are_down() -> Result<()> {
     const DOWN: usize = 2;
     const REBUILT: usize = 3;
 
@@ -146,13 +146,18 @@ async fn a_replacement_waits_for_a_broken_seal_and_for_nodes_that_are_down() -> 
     // The run adds an epoch and drops the old one without the nodes that are down, but does not end.
     until("the new keyring", SOON, || cluster.document(0).ok().filter(|status| status["keyring_needed"] == 3))?;
     cluster.run(DOWN)?;
-    let reports_seal = || cluster.document(DOWN).ok()?.to_string().find("replace the node's root key: the seal file");
-    until("the node reports its seal", SOON, reports_seal)?;
+    // Its tables follow the new epoch, so it must not wait for the broken seal.
+    let log = wait_for_log(&cluster, DOWN, "fetched the keyring from a peer")?;
+    ensure!(log.contains("replaced the node's root key"), "the new keyring was stored under the old root key");
+    cluster.wait_ready(DOWN)?;
+    ensure!(
+        cluster.document(DOWN)?["warning"].to_string().contains("seal migrate"),
+        "the node does not report its seal"
+    );
     ensure!(shred.is_running(), "{}", fs::read_to_string(&output)?);
 
     fs::write(&second_key, right_key)?;
-    let log = wait_for_log(&cluster, DOWN, "fetched the keyring from a peer")?;
-    ensure!(log.contains("replaced the node's root key"), "the new keyring was stored under the old root key");
+    cluster.operator(DOWN, &["seal", "migrate", "--config", &cluster.zones()[DOWN].config.display().to_string()])?;
 
     fs::remove_dir_all(file(&cluster, REBUILT, "db"))?;
     cluster.run(REBUILT)?;
@@ -163,8 +168,9 @@ async fn a_replacement_waits_for_a_broken_seal_and_for_nodes_that_are_down() -> 
         ensure!(keyring(&cluster, number, old_root).is_err(), "the old root key opens node {number}");
         keyring(&cluster, number, &root_key(&cluster, number, &seals)?)?;
     }
-    ensure!(!cluster.document(DOWN)?.to_string().contains("root key"), "the problem stays");
-    Ok(())
+    keyring(&cluster, DOWN, &root_key(&cluster, DOWN, &[KeyFileSeal::open(&second_key)?])?)
+        .context("the repaired seal")?;
+    until("the problem ends", SOON, || (!cluster.document(DOWN).ok()?.to_string().contains("root key")).then_some(()))
 }
 
 fn add_seal(cluster: &Cluster, number: usize, seal: &str) -> Result<()> {

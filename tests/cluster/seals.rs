@@ -14,6 +14,7 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::Duration;
+use tests::chaos::shim::Faults;
 use tests::{Cluster, Dev, Load, Options, Process, checkout, lockstep, program, until};
 
 const SOON: Duration = Duration::from_secs(60);
@@ -261,6 +262,63 @@ async fn a_seal_that_cannot_decrypt_is_rejected_before_it_has_the_only_copy_of_a
     let mut empty = Cluster::prepare(&Options { nodes: 1, seals: Some(encrypts_only), ..Options::default() })?;
     empty.run(0)?;
     rejection(&empty, 0, &["init", "--account", tests::ACCOUNT], words)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_node_starts_after_the_alias_of_its_seal_was_moved() -> Result<()> {
+    let kms = Dev::start_with(&["--nodes", "1"])?;
+    let client = kms.client()?;
+    let point_alias = async |operation: &str| {
+        let key = client.call("kms", "CreateKey", &json!({})).await?["KeyMetadata"]["KeyId"].take();
+        client.call("kms", operation, &json!({ "AliasName": "alias/seal", "TargetKeyId": key })).await
+    };
+    point_alias("CreateAlias").await?;
+    let directory = tests::scratch();
+    let seals = Some(kms_section(kms.endpoint()?, ANYONE, &json!("alias/seal"), directory.path())?);
+    let mut cluster = Cluster::start_with(Options { nodes: 1, seals, ..Options::default() })?;
+
+    point_alias("UpdateAlias").await?;
+    cluster.kill(0)?;
+    cluster.run(0)?;
+    cluster.wait_ready(0)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn peers_unseal_a_node_that_was_off_for_days_and_a_grant_token_outlives_its_epoch() -> Result<()> {
+    let set = Shares::make("2", "2")?;
+    let seals = Some(format!("{}[[seal]]\nkind = \"peers\"\n", set.section(false)));
+    let mut cluster = Cluster::start_with(Options { seals, ..Options::default() })?;
+    let client = cluster.client_at(0);
+    let key = client.call("kms", "CreateKey", &json!({})).await?["KeyMetadata"]["KeyId"].take();
+    let grantee = format!("arn:aws:iam::{}:root", tests::ACCOUNT);
+    let grant = json!({ "KeyId": key, "GranteePrincipal": grantee, "Operations": ["Decrypt"] });
+    let token = client.call("kms", "CreateGrant", &grant).await?["GrantToken"].take();
+
+    let clock = Faults::new(&cluster.directory().join("clock"), &cluster.directory().join("no-data"))?;
+    for node in 0..3 {
+        until("the ticket", SOON, || cluster.zones()[node].data.join("unseal.ticket").exists().then_some(()))?;
+        cluster.environment(node).extend(clock.environment());
+        cluster.kill(node)?;
+        cluster.run(node)?;
+        cluster.wait_ready(node)?;
+    }
+    cluster.kill(2)?;
+    until("a new epoch", SOON, || cluster.operator(0, &["rotate-keyring"]).ok())?;
+
+    // Three days later, the grace of the previous epoch is over.
+    clock.shift_clock(3 * 24 * 60 * 60 * 1_000);
+    until("the new time", SOON, || cluster.operator(0, &["time", "confirm"]).ok())?;
+    let retires = |cluster: &Cluster| cluster.document(0).ok().filter(|status| status["keyring_needed"] == 3);
+    ensure!(until("no retirement", Duration::from_secs(5), || retires(&cluster)).is_err());
+    cluster.run(2)?;
+    cluster.wait_ready(2)?;
+    until("the retirement", SOON, || retires(&cluster))?;
+
+    // The client's signature needs the right time.
+    clock.shift_clock(0);
+    until("the previous time", SOON, || cluster.operator(0, &["time", "reset"]).ok())?;
+    cluster.client(0).call("kms", "RetireGrant", &json!({ "GrantToken": token })).await?;
+    Ok(())
 }
 
 /// Returns the section of a seal with a key of the KMS at `url`. Writes the access key into `directory`.

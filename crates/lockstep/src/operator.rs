@@ -13,6 +13,7 @@ mod inventory;
 mod lost_writes;
 mod quota;
 mod rate;
+mod rebuild;
 mod recover;
 mod region;
 mod reset_policy;
@@ -35,8 +36,8 @@ use anyhow::{Context as _, Result, anyhow};
 use cli::output::{note, table};
 use node::admin::AdminClient;
 use node::v1::{
-    CreateJoinTokenRequest, InitRequest, JoinRequest, JoinResponse, RebuildRequest, RebuildResponse, RemoveRequest,
-    RenewNodeCertificateRequest, RotateClusterCaRequest, RotateKeyringRequest, TransferRequest,
+    CreateJoinTokenRequest, InitRequest, JoinRequest, JoinResponse, RemoveRequest, RenewNodeCertificateRequest,
+    RestoreSnapshotRequest, RotateClusterCaRequest, RotateKeyringRequest, TransferRequest,
 };
 use node::v1::{ReloadRequest, ReloadResponse};
 use response::Reply;
@@ -65,6 +66,9 @@ pub fn run(arguments: Operator) -> Result<ExitCode> {
         }
         Task::Seal { task: SealTask::Shares { needed, total } } => seal::shares(*needed, *total)?,
         Task::Snapshot { task: SnapshotTask::Inspect { file } } => snapshot::describe(file)?,
+        Task::Snapshot { task: SnapshotTask::Save { file, replace, config } } => {
+            runtime.block_on(snapshot::save(&operated(arguments.node.as_deref()), config.as_deref(), file, *replace))?
+        }
         Task::Upgrade { task: UpgradeTask::Plan } => {
             runtime.block_on(upgrade::plan(&operated(arguments.node.as_deref())))
         }
@@ -176,7 +180,15 @@ async fn run_on_node(socket: &Path, task: &Task) -> Result<Reply> {
             ))
         }
         Task::RotateCa => rotate_ca(&mut node).await,
-        Task::Snapshot { task } => snapshot::run(&mut node, task).await,
+        Task::Snapshot { task: SnapshotTask::Restore { file, force, keep_ca, accept_damage } } => {
+            let options = RestoreSnapshotRequest {
+                force: *force,
+                keep_ca: *keep_ca,
+                accept_damage: *accept_damage,
+                bytes: Vec::new(),
+            };
+            snapshot::restore(&mut node, file, options).await
+        }
         Task::Seal { task } => seal::run(&mut node, task).await,
         Task::Unseal => seal::unseal(&mut node).await,
         Task::Backup { task } => backup::run(&mut node, task).await,
@@ -193,15 +205,14 @@ async fn run_on_node(socket: &Path, task: &Task) -> Result<Reply> {
                 "Audit records are signed with this key from now on. Give its fingerprint to your auditors.";
             Ok(Reply::value(json!({ "fingerprint": rotated.fingerprint }), &rotated.fingerprint, explanation))
         }
-        Task::Rebuild => {
-            let RebuildResponse { node_id, replaces } =
-                node.rebuild(RebuildRequest {}).await.map_err(rejected)?.into_inner();
-            let explanation = format!("The node is being rebuilt as node {node_id}. It votes once it has caught up.");
-            Ok(Reply::value(json!({ "node_id": node_id, "replaces": replaces }), node_id, explanation))
-        }
+        Task::Rebuild { yes } => rebuild::run(&mut node, *yes).await,
         Task::Recover { yes } => recover::run(&mut node, socket, *yes).await,
         Task::Remove { id, force } => remove(&mut node, *id, *force).await,
-        Task::SealKey { .. } | Task::CryptoInventory { .. } | Task::ResetPolicy { .. } | Task::Upgrade { .. } => {
+        Task::SealKey { .. }
+        | Task::Snapshot { .. }
+        | Task::CryptoInventory { .. }
+        | Task::ResetPolicy { .. }
+        | Task::Upgrade { .. } => {
             unreachable!("these tasks do not ask a single node")
         }
     }

@@ -78,6 +78,9 @@ pub struct NodeStatus {
     pub closing_accounts: Vec<String>,
     /// True in a copy that calls no other system.
     pub isolated: Option<bool>,
+    /// True if its cluster is not a development cluster, whose data nobody needs to keep.
+    #[serde(skip)]
+    pub is_production: bool,
     /// The last scheduled backup.
     pub last_backup: Option<LastBackup>,
     /// Why no backup could be saved since.
@@ -351,6 +354,7 @@ fn with_membership(status: NodeStatus, membership: Membership) -> NodeStatus {
         values_to_shred_since_ms: membership.values_to_shred_since,
         closing_accounts: membership.closing_accounts,
         isolated: Some(membership.is_isolated),
+        is_production: !membership.dev && !membership.is_isolated,
         last_backup: membership.last_backup.map(|backup| LastBackup {
             saved_at_ms: backup.saved_at,
             is_drilled: backup.drilled_at > 0,

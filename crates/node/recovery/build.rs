@@ -6,7 +6,8 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     println!("cargo::rerun-if-changed={include}/{file}");
     tonic_prost_build::configure()
         .btree_map(".")
-        .extern_path(".lockstep.replica.v1", "::state_machine::forks")
+        .extern_path(".lockstep.replica.v1.LogPosition", "::state_machine::forks::LogPosition")
+        .extern_path(".lockstep.replica.v1.History", "::state_machine::history::History")
         .compile_fds(protox::compile([file], [include])?)?;
     write_schema(include)
 }

@@ -213,7 +213,13 @@ pub enum Task {
         yes: bool,
     },
     /// Rebuilds a quarantined node from its peers, after its disk was damaged or rolled back.
-    Rebuild,
+    ///
+    /// Unless the peers prove that they have all its writes, it first saves them for `lost-writes`. If it cannot, it asks.
+    Rebuild {
+        /// Deletes a database that cannot be saved, without asking.
+        #[arg(short, long)]
+        yes: bool,
+    },
     /// Makes a cluster of this node alone, after the majority of the nodes was permanently lost. Shows first what may be lost,
     /// and asks.
     Recover {
@@ -309,6 +315,9 @@ pub struct Restore {
     /// Restores a secret or parameter even if its policy, tags or key may now let more callers read the value.
     #[arg(long, requires = "resource", conflicts_with_all = ["key", "path"])]
     pub ignore_guards: bool,
+    /// Also uses a file that lacks unreadable parts of its database. One of them may have been a Deny.
+    #[arg(long, requires = "from")]
+    pub accept_damage: bool,
     /// Shows what the restore of a resource, a path or an account would do, and changes nothing.
     #[arg(long)]
     pub dry_run: bool,
@@ -495,12 +504,18 @@ pub enum BackupTask {
 pub enum SnapshotTask {
     /// Saves all data that was acknowledged before the command. The file is sealed like the data on disk. It does not contain the
     /// seal's key, so keep a copy of the key too.
+    ///
+    /// Of a stopped or quarantined node, it saves what the data directory has, and changes nothing there. It names the parts that
+    /// cannot be read, and exits with code 3 if there are any.
     Save {
         /// The file to write. It replaces an earlier snapshot of the same cluster.
         file: PathBuf,
         /// Replaces any existing file, also a snapshot of another cluster or of a later state.
         #[arg(long)]
         replace: bool,
+        /// The configuration with the seals of a stopped node. The default is the file of its last start.
+        #[arg(long, value_name = "FILE")]
+        config: Option<PathBuf>,
     },
     /// Verifies a file and shows its content. Needs no node.
     Inspect {
@@ -518,6 +533,9 @@ pub enum SnapshotTask {
         /// Keeps the cluster's CA, so that clients keep their ca.pem. Do not use this after a theft of a node's disk and seal.
         #[arg(long)]
         keep_ca: bool,
+        /// Also uses a file that lacks unreadable parts of its database. One of them may have been a Deny.
+        #[arg(long)]
+        accept_damage: bool,
     },
 }
 
@@ -628,6 +646,9 @@ pub enum LostWritesTask {
         /// Gives a key that only lost users or roles can manage to the present ones with their names.
         #[arg(long)]
         trust_names: bool,
+        /// Also uses a file that lacks unreadable parts of its database. One of them may have been a Deny.
+        #[arg(long)]
+        accept_damage: bool,
     },
     /// Discards the lost writes: deletes this node's files, and lets the backups expire. Lists the writes first, and asks for confirmation.
     Discard {

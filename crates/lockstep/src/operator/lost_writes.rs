@@ -37,6 +37,7 @@ pub(super) async fn run(
         seal_config: absolute(seal_config)?,
         ignore_revocations: matches!(task, Some(LostWritesTask::Merge { ignore_revocations: true, .. })),
         trust_names: matches!(task, Some(LostWritesTask::Merge { trust_names: true, .. })),
+        accept_damage: matches!(task, Some(LostWritesTask::Merge { accept_damage: true, .. })),
     };
 
     if matches!(task, Some(LostWritesTask::Merge { dry_run: false, .. })) {

@@ -59,6 +59,7 @@ fn request_of(arguments: &Restore) -> Result<RestoreResourcesRequest> {
         seal_key: lost_writes::absolute(arguments.seal_key.as_deref())?,
         seal_config: lost_writes::absolute(arguments.seal_config.as_deref())?,
         ignore_guards: arguments.ignore_guards,
+        accept_damage: arguments.accept_damage,
         ..RestoreResourcesRequest::default()
     };
 

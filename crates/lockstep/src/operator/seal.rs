@@ -64,25 +64,25 @@ async fn status(node: &mut AdminClient) -> Result<Reply> {
     Ok(if has_failure { response.with_finding() } else { response })
 }
 
+/// Reads one share from standard input. `None` after the last.
+pub(super) fn read_share() -> Result<Option<String>> {
+    let input = std::io::stdin();
+    let mut line = String::new();
+    if input.is_terminal() {
+        line = rpassword::prompt_password("Share (hidden; an empty line finishes): ")?;
+    } else {
+        input.lock().read_line(&mut line).context("standard input cannot be read")?;
+    }
+    let share = line.trim_start_matches(textfile::BYTE_ORDER_MARK).trim();
+    Ok((!share.is_empty()).then(|| share.to_owned()))
+}
+
 /// Reads shares and gives them to the node, until it has enough or there are no more. The next person can continue later.
 pub(super) async fn unseal(node: &mut AdminClient) -> Result<Reply> {
-    let input = std::io::stdin();
-    let is_terminal = input.is_terminal();
+    let is_terminal = std::io::stdin().is_terminal();
     let mut response = None;
-    loop {
-        let line = if is_terminal {
-            rpassword::prompt_password("Share (hidden; an empty line finishes): ")?
-        } else {
-            let mut line = String::new();
-            input.lock().read_line(&mut line).context("standard input cannot be read")?;
-            line.trim_start_matches(textfile::BYTE_ORDER_MARK).to_owned()
-        };
-        if line.trim().is_empty() {
-            break;
-        }
-
-        let given =
-            node.give_share(GiveShareRequest { share: line.trim().to_owned() }).await.map_err(rejected)?.into_inner();
+    while let Some(share) = read_share()? {
+        let given = node.give_share(GiveShareRequest { share }).await.map_err(rejected)?.into_inner();
         let is_enough = given.given >= given.needed;
         if is_terminal && !is_enough {
             note(&format!("{} of {} shares were given.", given.given, given.needed));

@@ -1,31 +1,29 @@
 //! `lockstep operator snapshot`: saves a cluster to a file, inspects a file, restores a cluster.
 
-use super::rejected;
 use super::response::Reply;
-use crate::args::SnapshotTask;
+use super::{rejected, seal};
+use crate::args::DEFAULT_CONFIG;
 use anyhow::{Context as _, Result, bail};
+use cli::output::note;
 use cli::progress;
+use futures::stream::BoxStream;
+use futures::{StreamExt as _, TryStreamExt as _};
 use node::admin::AdminClient;
 use node::snapshot_file::{Inspection, Lineage, inspect, lineage};
-use node::v1::{RestoreSnapshotRequest, RestoreSnapshotResponse, SaveSnapshotRequest};
+use node::v1::{
+    Phase, RestoreSnapshotRequest, RestoreSnapshotResponse, SaveSnapshotRequest, SnapshotFilePiece, StatusRequest,
+};
+use node::{DataDirectory, SealsFrom};
 use serde_json::{Value, json};
 use std::fs::{File, Metadata, OpenOptions, TryLockError};
 use std::io::{BufWriter, ErrorKind, Read as _, Write as _};
 use std::os::unix::ffi::OsStrExt as _;
 use std::os::unix::fs::{MetadataExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
+use tonic::Status;
 
 /// Size of the file's part in one message, in bytes.
 const PIECE_BYTES: usize = 256 * 1024;
-
-/// Runs a task with a node.
-pub async fn run(node: &mut AdminClient, task: &SnapshotTask) -> Result<Reply> {
-    match task {
-        SnapshotTask::Save { file, replace } => save(node, file, *replace).await,
-        SnapshotTask::Restore { file, force, keep_ca } => restore(node, file, *force, *keep_ca).await,
-        SnapshotTask::Inspect { file } => describe(file),
-    }
-}
 
 /// Inspects a file, without a node.
 pub fn describe(file: &Path) -> Result<Reply> {
@@ -34,21 +32,17 @@ pub fn describe(file: &Path) -> Result<Reply> {
 }
 
 /// Saves to a file. The data is first written to a temporary file, synced and read back. Only then does it replace the old file.
-async fn save(node: &mut AdminClient, path: &Path, replace: bool) -> Result<Reply> {
+pub async fn save(socket: &Path, config: Option<&Path>, path: &Path, replace: bool) -> Result<Reply> {
     let path = &resolve_destination(path)?;
-    if node.status(node::v1::StatusRequest {}).await.is_ok_and(|status| status.get_ref().superseded) {
-        cli::output::note(
-            "warning: another incarnation has replaced this node's. The file has only what this node has.",
-        );
-    }
-
     let partial = Partial::beside(path)?;
+    let mut pieces = begin_save(socket, config).await?;
     let progress_bar = progress::bytes("Saving", None);
-    let mut pieces = node.save_snapshot(SaveSnapshotRequest {}).await.map_err(rejected)?.into_inner();
+    let mut unreadable = Vec::new();
     let mut file = BufWriter::new(&partial.file);
-    while let Some(piece) = pieces.message().await.map_err(rejected)? {
+    while let Some(piece) = pieces.try_next().await.map_err(rejected)? {
         file.write_all(&piece.bytes).with_context(|| partial.path.display().to_string())?;
         progress_bar.inc(piece.bytes.len() as u64);
+        unreadable.extend(piece.unreadable);
     }
     file.flush().and_then(|()| file.get_ref().sync_all()).with_context(|| partial.path.display().to_string())?;
     drop(file);
@@ -64,7 +58,49 @@ async fn save(node: &mut AdminClient, path: &Path, replace: bool) -> Result<Repl
         "Saved {rows} rows as of log entry {applied}. SHA-256: {sha256}\n\
          Only a seal of {saved_by} opens the file. Keep its key file, its shares, or its key in the KMS or HSM."
     );
-    Ok(Reply::value(inspection_json(&found), path.display(), explanation))
+    let mut document = inspection_json(&found);
+    document["unreadable"] = json!(unreadable);
+    Ok(match describe_unreadable(&unreadable) {
+        Some(warning) => Reply::value(document, path.display(), format!("{explanation}\n{warning}")).with_finding(),
+        None => Reply::value(document, path.display(), explanation),
+    })
+}
+
+/// Asks the node for the file, or reads its directory if no process listens there.
+async fn begin_save(
+    socket: &Path,
+    config: Option<&Path>,
+) -> Result<BoxStream<'static, Result<SnapshotFilePiece, Status>>> {
+    let unreachable = match node::admin::connect(socket).await {
+        Ok(mut node) => {
+            let status = node.status(StatusRequest {}).await.map(|status| status.into_inner()).unwrap_or_default();
+            if status.superseded {
+                note("warning: another incarnation has replaced this node's. The file has only what this node has.");
+            } else if status.phase() == Phase::Quarantined {
+                note("warning: the node is quarantined. The file has only what this node has.");
+            }
+            return Ok(node.save_snapshot(SaveSnapshotRequest {}).await.map_err(rejected)?.into_inner().boxed());
+        }
+        Err(cause) => cause,
+    };
+
+    let is_stopped =
+        |data: &&Path| DataDirectory::admin_socket_in(data) == socket && DataDirectory::identity_in(data).exists();
+    let data = socket.parent().filter(is_stopped).ok_or(unreachable)?;
+    note("warning: the node does not run. The file has only what its data directory has.");
+    let seals = config.map_or(SealsFrom::LastStartOr(Path::new(DEFAULT_CONFIG)), SealsFrom::File);
+    Ok(node::save_stopped(data, seals, || seal::read_share().ok().flatten()).await?.boxed())
+}
+
+/// Lists what a file lacks; `None` if that is nothing.
+pub(super) fn describe_unreadable(parts: &[String]) -> Option<String> {
+    (!parts.is_empty()).then(|| {
+        format!(
+            "warning: the file lacks what could not be read:\n  {}\nThat may have been a Deny or a key, so a restore or a merge of \
+             this file needs --accept-damage.",
+            parts.join("\n  ")
+        )
+    })
 }
 
 /// Resolves all links of the path, because a rename would replace the link. Rejects everything but a regular file or a new one.
@@ -102,11 +138,18 @@ fn reason_to_keep(previous: &Lineage, new: &Lineage) -> Option<String> {
     if previous.incarnation_id != new.incarnation_id {
         return Some("it holds another incarnation of this cluster: one of them was restored".to_owned());
     }
+    if new.is_incomplete {
+        return Some("the new file lacks unreadable parts of its database".to_owned());
+    }
+    if previous.history.as_ref().zip(new.history.as_ref()).is_some_and(|(previous, new)| previous.parts_from(new)) {
+        return Some("it holds changes that this node lacks: one of the two was reverted".to_owned());
+    }
     let is_later = previous.applied > new.applied;
     is_later.then(|| format!("it holds entry {}, and this node has applied {}", previous.applied, new.applied))
 }
 
-async fn restore(node: &mut AdminClient, path: &Path, force: bool, keep_ca: bool) -> Result<Reply> {
+/// Restores a file. `options` is the first message.
+pub async fn restore(node: &mut AdminClient, path: &Path, options: RestoreSnapshotRequest) -> Result<Reply> {
     if !std::fs::metadata(path).with_context(|| path.display().to_string())?.is_file() {
         bail!("{} is not a regular file, and must be read twice: save it to a file first", path.display());
     }
@@ -115,7 +158,7 @@ async fn restore(node: &mut AdminClient, path: &Path, force: bool, keep_ca: bool
     inspect(path).with_context(|| path.display().to_string())?;
 
     let file = File::open(path).with_context(|| path.display().to_string())?;
-    let first = RestoreSnapshotRequest { force, keep_ca, ..RestoreSnapshotRequest::default() };
+    let keep_ca = options.keep_ca;
     let progress_bar = progress::bytes("Restoring", Some(file.metadata()?.len()));
     let pieces = futures::stream::unfold(progress_bar.wrap_read(file), |mut file| async move {
         let mut bytes = Vec::with_capacity(PIECE_BYTES);
@@ -124,7 +167,7 @@ async fn restore(node: &mut AdminClient, path: &Path, force: bool, keep_ca: bool
         let more = read.is_ok() && !bytes.is_empty();
         more.then_some((RestoreSnapshotRequest { bytes, ..RestoreSnapshotRequest::default() }, file))
     });
-    let request = futures::StreamExt::chain(futures::stream::iter([first]), pieces);
+    let request = futures::stream::iter([options]).chain(pieces);
 
     let response = node.restore_snapshot(request).await;
     // Clear the bar explicitly: after an error, the connection may still hold the reader that shares it.
@@ -166,6 +209,7 @@ fn inspection_json(found: &Inspection) -> Value {
         "sha256": found.sha256,
         "members": members.collect::<Vec<_>>(),
         "tables": found.tables,
+        "unreadable_parts": found.unreadable_parts,
     })
 }
 
@@ -303,12 +347,15 @@ mod tests {
             cluster_id: cluster.to_owned(),
             incarnation_id: incarnation.to_owned(),
             applied,
+            history: None,
+            is_incomplete: false,
         };
         let previous = of("c", "i", 7);
         for (new, reason) in [
             (of("c", "i", 7), None),
             (of("c", "i", 8), None),
             (of("c", "i", 6), Some("entry 7")),
+            (Lineage { is_incomplete: true, ..of("c", "i", 8) }, Some("unreadable")),
             (of("c", "j", 8), Some("another incarnation")),
             (of("d", "i", 8), Some("holds cluster c")),
         ] {

@@ -128,6 +128,11 @@ pub fn summary(nodes: &[NodeStatus]) -> Vec<String> {
             lines.push(format!("Records under older epochs of the keyring, which the leader re-encrypts: {left}."));
         }
         lines.extend(reporter.last_backup.as_ref().map(last_backup));
+        if reporter.is_production && reporter.last_backup.is_none() {
+            lines.push(format!(
+                "{cluster} has no scheduled backup. If all its disks are lost, so are its keys: see docs/backup.md."
+            ));
+        }
         lines.extend(reporter.backup_failure.as_ref().map(|failure| format!("Backups fail: {failure}.")));
         if reporter.isolated == Some(true) {
             lines.push("This cluster is a copy, and calls no other system.".to_owned());

@@ -13,9 +13,7 @@ use node_keys::seal::{FileOpener, OpenError};
 use node_records::v1::{BackupCatalogue, BackupRecord, ExpireInheritedBackup, InheritBackups, Inheritance};
 use node_state::MemberState;
 use prost::Message as _;
-use recovery::backup::objects::{
-    BucketError, CATALOGUE, Objects, PreviousDirectory, directory_of, keys_of, manifest_of,
-};
+use recovery::backup::objects::{BucketError, CATALOGUE, Objects, PreviousDirectory, keys_of, manifest_of};
 use recovery::backup_catalogue;
 use recovery::inherited_backups;
 use recovery::lost_writes;
@@ -54,7 +52,7 @@ pub fn inherit_backups<'a>(
 
         let mut directories = index.former;
         directories.push(PreviousDirectory { folder: index.folder, nodes: index.nodes, expires_at: 0 });
-        directories.retain(|directory| directory.folder != directory_of(member.cluster(), member.identity.incarnation));
+        directories.retain(|directory| directory.folder != storage::directory(member));
         for directory in directories {
             let objects = bucket.in_directory(directory.folder);
             if faults::planted(faults::Bug::DeletePreviousBackupKeys) {
@@ -182,7 +180,7 @@ pub(crate) async fn examine_or_expire(
 
 /// True if this incarnation has a complete backup. Until then, those of the previous ones are the last.
 pub(crate) fn is_backed_up(member: &MemberState) -> bool {
-    let own = directory_of(member.cluster(), member.identity.incarnation);
+    let own = storage::directory(member);
     backup_catalogue::backups(&member.node.local())
         .iter()
         .any(|backup| backup.folder == own && backup_catalogue::is_complete(backup))

@@ -6,6 +6,7 @@
 //!
 //! - A scheduled backup can only be opened with its own key, which is deleted when it expires. The last complete backup stays until
 //!   there is a later one. (Decision 112)
+//! - No node replaces or deletes a key in the bucket that its cluster does not know. (Decision 224)
 
 mod cluster_restore;
 pub mod inheritance;
@@ -14,6 +15,7 @@ pub mod membership_key;
 mod notice;
 mod past_replica;
 pub mod presence;
+pub mod revert;
 mod schedule;
 pub mod shares_mac;
 pub mod sign_of_life;

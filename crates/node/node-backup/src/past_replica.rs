@@ -1,6 +1,6 @@
 //! Finds a backup or a snapshot file, and opens it with the keys and seals of this node.
 
-use crate::storage;
+use crate::{revert, storage};
 use crypto::{KeyringFile, RootSeal, Vault};
 use futures::future::BoxFuture;
 use node_base::NodeError;
@@ -12,7 +12,7 @@ use node_state::MemberState;
 use recovery::backup::OpenBackup;
 use recovery::backup_catalogue;
 use recovery::scratch_database::{LoadError, ScratchPlace};
-use recovery::snapshot_file::{Reader, is_legacy_keyring};
+use recovery::snapshot_file::{BackupError, Reader, is_legacy_keyring};
 use recovery::{Past, RestoreError};
 use state_machine::{Replica as _, Timestamp};
 use std::fs::File;
@@ -82,15 +82,23 @@ pub(crate) async fn load_backup(
     let saved_at = Timestamp::from_millis(record.saved_at);
     let stop = member.stopping().clone();
     let read = backup.begin(&member.stages, Stage::ReadingBytes);
-    load(move || Past::of_backup(&backup, saved_at, &place, &read, &stop)).await
+    let is_abandoned = revert::is_abandoned(member, record);
+    load(move || {
+        let mut past = Past::of_backup(&backup, saved_at, &place, &read, &stop)?;
+        past.is_abandoned = is_abandoned;
+        Ok(past)
+    })
+    .await
 }
 
-/// Opens a snapshot file of this cluster. The caller holds [`MemberState::saving`].
+/// Opens a snapshot file of this cluster. One that lacks parts of its database is an error, unless the operator `accepts_damage`.
+/// The caller holds [`MemberState::saving`].
 pub fn open_file<'a>(
     member: &'a MemberState,
     config: &'a Config,
     opener: &'a FileOpener<'a>,
     path: &'a Path,
+    accepts_damage: bool,
 ) -> BoxFuture<'a, Result<Arc<Past>, NodeError>> {
     Box::pin(async move {
         if !path.metadata().map_err(NodeError::file("the node cannot read", path))?.is_file() {
@@ -106,6 +114,13 @@ pub fn open_file<'a>(
         }
 
         let head = reader.head.clone();
+        if head.unreadable_parts > 0 {
+            if !accepts_damage {
+                return Err(BackupError::Incomplete(head.unreadable_parts).into());
+            }
+            opener.warn(format!("{} lacks {} unreadable parts of its database", path.display(), head.unreadable_parts));
+        }
+
         let cluster = reader.cluster.to_string();
         let wrapped = KeyringFile::wrapped_key(&reader.keyring).unwrap_or_default();
         let decrypt = |seal: &RootSeal| Vault::of_sealed_keyring(seal, &head.region, &cluster, &reader.keyring);

@@ -3,7 +3,7 @@
 //!
 //! A restore, recovery or promotion begins a new incarnation of the cluster, with its own directory in the bucket.
 
-use crate::{inheritance, limits, membership_key, presence, shares_mac, snapshot_file, storage, supersession};
+use crate::{inheritance, limits, membership_key, presence, revert, shares_mac, snapshot_file, storage, supersession};
 use crypto::{BackupKey, Stanza};
 use futures::future::BoxFuture;
 use node_base::{NodeError, pace};
@@ -13,7 +13,7 @@ use node_records::{isolation, materials};
 use node_state::MemberState;
 use operation::SealedRecords;
 use recovery::backup::objects::{
-    BucketError, CATALOGUE, Index, Objects, PreviousDirectory, directory_of, keys_of, manifest_of, rows_of,
+    BucketError, CATALOGUE, Index, Objects, PreviousDirectory, keys_of, manifest_of, rows_of, split_directory,
 };
 use recovery::backup::{DrillError, NewBackup, OpenBackup, ReadError, SaveError, drill, save};
 use recovery::backup_catalogue;
@@ -84,6 +84,7 @@ struct KeysState {
     seals: Vec<Stanza>,
     membership_key: Option<u64>,
     inherited: Vec<BackupRecord>,
+    directory: String,
     /// The leader also checks the index, and writes the time of the last backup.
     leads: bool,
 }
@@ -200,14 +201,10 @@ async fn report_failure(member: &MemberState, failure: String) {
     }
 }
 
-/// The directory of this node's cluster.
-fn folder(member: &MemberState) -> String {
-    directory_of(member.cluster(), member.identity.incarnation)
-}
-
 impl Schedule {
-    fn objects(&self) -> Objects {
-        self.bucket.in_directory(folder(&self.member))
+    /// The directory to write to. It has no backup that the tables lack.
+    async fn objects(&self) -> Result<Objects, ScheduleError> {
+        Ok(revert::own_directory(&self.member, &self.bucket, millis(self.keep)).await?)
     }
 
     /// Runs the tasks that are due. `written_keys` is the state for which this node last wrote its keys.
@@ -228,14 +225,20 @@ impl Schedule {
             seals: shares_mac::file_seal(&self.member)?.stanzas(),
             membership_key: self.membership_key(),
             inherited: inherited_backups::all(&self.member.node.local()),
+            directory: storage::directory(&self.member),
             leads: self.member.leads(),
         };
         if written_keys.as_ref() != Some(&keys) {
-            self.write_keys(&backups).await?;
+            let objects = self.objects().await?;
+            // That check has waited for the leader, so a node that lagged has other tables now.
+            if objects.folder != keys.directory || backup_catalogue::backups(&self.member.node.local()) != backups {
+                return Ok(());
+            }
+            self.write_keys(&objects, &backups).await?;
             if !keys.leads {
                 self.reject_other_bucket(backups.last()).await?;
             } else if let Some(last) = backups.last() {
-                self.objects().set_last(last.saved_at).await?;
+                objects.set_last(last.saved_at).await?;
                 // A superseded cluster says so when it starts.
                 self.own_index().await?;
             }
@@ -266,7 +269,7 @@ impl Schedule {
             // An operator has asked for a backup since.
             || !backup_catalogue::follows(last, asked_at)
             // A recovered cluster claims the bucket at once, before its lost nodes can come back.
-            || last.folder != folder(&self.member)
+            || last.folder != storage::directory(&self.member)
             || presence::is_backup_missing(&self.member, last.saved_at)
             || trusted_time::is_future(&self.member.node.local(), last.saved_at, now)
             // The clocks were set back.
@@ -286,16 +289,16 @@ impl Schedule {
     }
 
     /// Replaces this node's object with the keys of all backups that have not expired.
-    async fn write_keys(&self, backups: &[BackupRecord]) -> Result<(), ScheduleError> {
+    async fn write_keys(&self, objects: &Objects, backups: &[BackupRecord]) -> Result<(), ScheduleError> {
         let keys = backups
             .iter()
             .map(|backup| self.key_of(backup).map(|key| (backup.saved_at, key)))
             .collect::<Result<Vec<_>, _>>()?;
         let sealed = crypto::seal_backup_keys(&shares_mac::file_seal(&self.member)?, &keys)
             .map_err(NodeError::crypto("sealing the keys of the backups"))?;
-        self.objects().put(&keys_of(&self.member.node.status().member.name), sealed).await?;
+        objects.put(&keys_of(&self.member.node.status().member.name), sealed).await?;
         if self.member.leads() {
-            inheritance::write_catalogue(&self.member, &self.objects(), backups).await?;
+            inheritance::write_catalogue(&self.member, objects, backups).await?;
         }
         Ok(())
     }
@@ -315,10 +318,10 @@ impl Schedule {
     async fn save(&self, backups: &[BackupRecord], asked_at: u64) -> Result<(), ScheduleError> {
         let last = backups.last();
         let (now, asked_at) = self.next_times(backups, asked_at);
-        self.claim_index(now).await?;
+        let objects = self.objects().await?;
+        self.claim_index(&objects, now).await?;
 
         let member = self.member.clone();
-        let objects = self.objects();
         let runtime = Handle::current();
         let previous = match last {
             Some(last) if self.can_reuse_chunks(last, &objects) => self.open(last).await.ok(),
@@ -368,20 +371,21 @@ impl Schedule {
             return Err(ScheduleError::OtherCluster(index.cluster_id));
         }
 
-        let folder = folder(&self.member);
+        let own = storage::directory(&self.member);
+        let is_own = |folder: &str| split_directory(folder).0 == split_directory(&own).0;
         let has_saved =
-            backup_catalogue::backups(&self.member.node.local()).iter().any(|backup| backup.folder == folder);
+            backup_catalogue::backups(&self.member.node.local()).iter().any(|backup| is_own(&backup.folder));
         // The index names another incarnation. If this one has used the bucket before, that one is its successor.
-        if index.folder != folder && (has_saved || index.former.iter().any(|former| former.folder == folder)) {
+        if !is_own(&index.folder) && (has_saved || index.former.iter().any(|former| is_own(&former.folder))) {
             return Err(ScheduleError::Superseded);
         }
         Ok(Some(index))
     }
 
     /// Writes the index, and deletes the keys of nodes that have gone.
-    async fn claim_index(&self, now: u64) -> Result<(), ScheduleError> {
+    async fn claim_index(&self, objects: &Objects, now: u64) -> Result<(), ScheduleError> {
         let cluster_id = self.member.cluster().to_string();
-        let folder = folder(&self.member);
+        let folder = objects.folder.clone();
         let stored_index = self.own_index().await?;
         let mut nodes: Vec<String> = self.member.node.members().into_iter().map(|member| member.name).collect();
         nodes.sort();
@@ -393,14 +397,19 @@ impl Schedule {
             previous.extend(older.cloned());
             if index.folder == folder {
                 let gone: Vec<_> = index.nodes.iter().filter(|node| !nodes.contains(node)).cloned().collect();
-                delete_keys(&self.objects(), &gone).await?;
+                delete_keys(objects, &gone).await?;
             } else {
                 // This incarnation takes the bucket over, and leaves a notice that stops the previous one.
-                let folder = index.folder.clone();
-                let nodes = index.nodes.clone();
+                let replaced = self.bucket.in_directory(index.folder.clone()).of_incarnation();
+                if replaced.folder != objects.of_incarnation().folder {
+                    supersession::mark(&replaced, &self.member).await?;
+                }
                 let expires_at = now + millis(self.keep);
-                supersession::mark(&self.bucket.in_directory(folder.clone()), &self.member).await?;
-                previous.push(PreviousDirectory { folder, nodes, expires_at });
+                previous.push(PreviousDirectory {
+                    folder: index.folder.clone(),
+                    nodes: index.nodes.clone(),
+                    expires_at,
+                });
             }
         }
 
@@ -503,14 +512,15 @@ impl Schedule {
     }
 
     async fn delete_objects(&self, backups: &[BackupRecord], index: usize) -> Result<(), ScheduleError> {
+        let own_directory = self.objects().await?;
         let expired = &backups[index];
         let objects = self.bucket.in_directory(expired.folder.clone());
         let name = manifest_of(expired.saved_at);
         if objects.find(&name).await?.is_none() {
             return Ok(()); // a previous attempt was interrupted after it deleted the manifest
         }
-        if expired.folder != folder(&self.member) {
-            // Backups that the previous incarnation saved later can share its chunks.
+        if expired.folder != own_directory.folder {
+            // Later backups in that directory, which this cluster has not saved, can share its chunks.
             return Ok(objects.delete(&name).await?);
         }
 
@@ -541,9 +551,10 @@ impl Schedule {
     /// Removes an expired key from the bucket. Writes this node's object first, so that there is always one. Then deletes
     /// those of the others: a node that is down would keep the key, and those that run write theirs again.
     async fn replace_keys(&self, rest: &[BackupRecord]) -> Result<(), ScheduleError> {
-        self.write_keys(rest).await?;
+        let objects = self.objects().await?;
+        self.write_keys(&objects, rest).await?;
         let others: Vec<_> = self.member.others().into_iter().map(|member| member.name).collect();
-        Ok(delete_keys(&self.objects(), &others).await?)
+        Ok(delete_keys(&objects, &others).await?)
     }
 
     async fn open(&self, record: &BackupRecord) -> Result<OpenBackup, ScheduleError> {

@@ -19,8 +19,14 @@ use std::sync::Arc;
 
 /// The seal of what leaves this node: its root key, with a MAC for each set of shares whose key it has.
 pub(crate) fn file_seal(member: &MemberState) -> Result<RootSeal, NodeError> {
-    let (root, mut stanzas) = member.seal.root_and_stanzas();
-    let keys: Vec<_> = stanzas.iter().filter_map(seal::shares_key).filter_map(|set| mac_key(member, set)).collect();
+    file_seal_of(&member.seal, &member.vault, &*member.node.local())
+}
+
+/// As [`file_seal`], also for a node that does not run.
+pub(crate) fn file_seal_of(seal: &RootSeal, vault: &Vault, view: &dyn View) -> Result<RootSeal, NodeError> {
+    let (root, mut stanzas) = seal.root_and_stanzas();
+    let sets = stanzas.iter().filter_map(seal::shares_key);
+    let keys: Vec<_> = sets.filter_map(|set| stored_mac_key(vault, view, set)).collect();
     stanzas.extend(keys.iter().map(|key| key.stanza(&root)));
     RootSeal::new(root, &stanzas, Vec::new()).map_err(NodeError::crypto("authenticating the root key"))
 }
@@ -105,9 +111,12 @@ fn sets_of_shares(member: &MemberState) -> Vec<SharesKey> {
 
 /// Also `None` on a node that lacks the last keyring. It must still be able to save its data.
 fn mac_key(member: &MemberState, set: SharesKey) -> Option<SharesMacKey> {
-    let row = rows().text(&set.to_string());
-    let record: SharesMacKeyRecord = get_message(&member.node.local(), row.as_bytes())?;
-    member.vault.open_shares_mac_key(set, &record.sealed).ok()
+    stored_mac_key(&member.vault, &*member.node.local(), set)
+}
+
+fn stored_mac_key(vault: &Vault, view: &dyn View, set: SharesKey) -> Option<SharesMacKey> {
+    let record: SharesMacKeyRecord = get_message(view, rows().text(&set.to_string()).as_bytes())?;
+    vault.open_shares_mac_key(set, &record.sealed).ok()
 }
 
 /// The MAC keys that a new cluster with these seals needs before its first backup.

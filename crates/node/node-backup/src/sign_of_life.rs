@@ -37,7 +37,7 @@ pub(crate) async fn is_alive(config: &Config, cluster: ClusterId) -> bool {
     let changes = async {
         let bucket = storage::backup_objects(config, String::new())?;
         let index = bucket.index().await.ok()?.filter(|index| index.cluster_id == cluster.to_string())?;
-        let objects = bucket.in_directory(index.folder);
+        let objects = bucket.in_directory(index.folder).of_incarnation();
 
         let first = objects.find(OBJECT).await.ok()?;
         while !objects.find(OBJECT).await.is_ok_and(|later| later != first) {

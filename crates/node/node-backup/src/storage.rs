@@ -3,10 +3,19 @@
 use async_trait::async_trait;
 use node_buckets::ConfiguredBuckets;
 use node_config::Config;
+use node_state::MemberState;
 use recovery::HostError;
-use recovery::backup::objects::{Bucket, Objects};
+use recovery::backup::objects::{Bucket, Objects, branch_directory, directory_of};
+use recovery::backup_catalogue;
 use recovery::scratch_database::ScratchPlace;
+use state_machine::Replica as _;
 use std::sync::Arc;
+
+/// The directory in the bucket to which this node's cluster saves.
+pub(crate) fn directory(member: &MemberState) -> String {
+    let first = directory_of(member.cluster(), member.identity.incarnation);
+    branch_directory(first, backup_catalogue::state(&member.node.local()).branch)
+}
 
 /// The objects in a directory of the configured bucket. `None` without a schedule.
 pub(crate) fn backup_objects(config: &Config, folder: String) -> Option<Objects> {

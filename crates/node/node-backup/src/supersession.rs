@@ -14,7 +14,7 @@ use node_config::{Config, LiveConfig};
 use node_disk::DataDirectory;
 use node_records::{records, roles};
 use node_state::MemberState;
-use recovery::backup::objects::{BucketError, Objects, directory_of};
+use recovery::backup::objects::{BucketError, Objects, directory_of, split_directory};
 use state_machine::{NodeId, Replica as _, feature_level};
 use std::sync::Arc;
 use tokio::time::{sleep, timeout};
@@ -72,7 +72,8 @@ async fn read_notice(objects: &Objects) -> Result<Option<Notice>, BucketError> {
 
     // A successor of version 0.1.0 leaves no marker. It only lists this directory as a previous one in the index.
     let Some(index) = objects.index().await? else { return Ok(None) };
-    let is_replaced = index.former.iter().any(|previous| previous.folder == objects.folder);
+    let is_replaced = index.former.iter().any(|previous| previous.folder == objects.folder)
+        && split_directory(&index.folder).0 != objects.folder;
     Ok(is_replaced.then(|| Notice::unproven(index.nodes.join(", "))))
 }
 
@@ -147,8 +148,13 @@ pub fn reject_second_recovery<'a>(member: &'a MemberState, config: &'a Config) -
         let Some(objects) = own_objects(member, config) else { return Ok(()) };
         match successor(member, &objects).await {
             Ok(Some(other)) if !other.is_of(member) => {
-                if !is_lost_site(member, config, &other).await {
+                if !is_of_promoted_site(member, &other) {
                     return Err(NodeError::Refused(reason(member, &objects, &other)));
+                }
+                if sign_of_life::is_alive(config, member.cluster()).await {
+                    let text = "the standby site was promoted, and its leader has just written to the bucket. This node rejoins when it \
+                                reaches that site";
+                    return Err(NodeError::Refused(text.to_owned()));
                 }
 
                 // The wait for a sign of life is long enough for another recovery to replace the notice.
@@ -174,12 +180,12 @@ pub fn reject_second_recovery<'a>(member: &'a MemberState, config: &'a Config) -
     })
 }
 
-/// True if a promoted standby has written the notice, and shows no sign of life since.
-async fn is_lost_site(member: &MemberState, config: &Config, notice: &Notice) -> bool {
+/// True if this node's site was active, and a promoted standby has written the notice.
+fn is_of_promoted_site(member: &MemberState, notice: &Notice) -> bool {
     let nodes = records::nodes(&member.node.local());
     let is_promotion = roles::standby(&nodes).any(|node| node.node_id == notice.node_id && node.name == notice.name);
     let was_active = nodes.iter().any(|node| node.node_id == member.identity.node.0 && !node.standby);
-    is_promotion && was_active && !sign_of_life::is_alive(config, member.cluster()).await
+    is_promotion && was_active
 }
 
 /// Announces this node's recovery in the bucket. Of two nodes that do so at once, the later one goes on.

@@ -61,6 +61,9 @@ pub enum NodeError {
     /// The request cannot be done.
     #[error("{0}")]
     Refused(String),
+    /// The request would destroy something, and needs the operator's confirmation. Nothing was changed.
+    #[error("{0}")]
+    Unconfirmed(String),
     /// A request to the bucket of backups failed.
     #[error(transparent)]
     Bucket(#[from] recovery::backup::objects::BucketError),

@@ -21,6 +21,8 @@ pub enum Problem {
     Superseded,
     /// A file of this node, or a backup, has writes that the cluster lacks.
     LostWrites,
+    /// The cluster has gone back to an earlier state, and the bucket has later backups.
+    Reverted,
     /// A copy of identities has changes that its home lacks, or two Regions name different homes.
     Identities,
     /// The standby site lacks key material.
@@ -39,7 +41,7 @@ pub enum Problem {
     ClientCertificate,
     /// Clients are rejected for lack of connections.
     Connections,
-    /// Another program has deleted files of the data directory.
+    /// Files of the data directory were deleted by another program, or have decayed.
     DeletedFiles,
     /// The accounts are near what the disks can hold.
     LowSpace,
@@ -61,6 +63,7 @@ impl Problem {
         Self::TablesUncompared,
         Self::Superseded,
         Self::LostWrites,
+        Self::Reverted,
         Self::Identities,
         Self::KeysAtOneSite,
         Self::UnprovenNotice,
@@ -87,6 +90,7 @@ impl Problem {
             Self::TablesUncompared => "tables_uncompared",
             Self::Superseded => "superseded",
             Self::LostWrites => "lost_writes",
+            Self::Reverted => "reverted",
             Self::Identities => "identities",
             Self::KeysAtOneSite => "keys_at_one_site",
             Self::UnprovenNotice => "unproven_notice",

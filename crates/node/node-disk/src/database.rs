@@ -60,7 +60,8 @@ pub fn preview(config: &Config, directory: &DataDirectory, row: &[u8], keys: &Di
     Ok(store::rocks::preview(&directory.database(), &options(config), row, keys)?)
 }
 
-fn options(config: &Config) -> RocksOptions {
+/// The options of the database, for the size of this machine.
+pub fn options(config: &Config) -> RocksOptions {
     let mut options = options_for_memory(config);
     if let Some((disk_bytes, _)) = space::size_and_free(&config.data_dir) {
         options.memtables_bytes = options.memtables_bytes.min(space::memtables_bytes_max(disk_bytes) as usize);

@@ -228,12 +228,22 @@ impl DataDirectory {
         Self::remove(&sums(path))
     }
 
-    /// True if `bytes`, read from `path`, match the checksums. A file without checksums is accepted.
+    /// False if the checksums prove that `bytes`, read from `path`, are damaged. Checksums that are missing or damaged
+    /// themselves prove nothing.
     pub fn is_whole(path: &Path, bytes: &[u8]) -> bool {
-        match std::fs::read_to_string(sums(path)) {
-            Ok(sums) => sums.lines().any(|sum| sum == sum_of(bytes)),
-            Err(cause) => cause.kind() == std::io::ErrorKind::NotFound,
-        }
+        let text = std::fs::read(sums(path)).unwrap_or_default();
+        let lines: Vec<&[u8]> = text.trim_ascii_end().split(|byte| *byte == b'\n').collect();
+        let actual = sum_of(bytes);
+        let is_sum = |line: &&[u8]| line.len() == actual.len() && line.iter().all(u8::is_ascii_hexdigit);
+        // Any change of the file changes nearly all digits. A few digits differ only if the checksum has changed.
+        let fits = |line: &&[u8]| line.iter().zip(actual.bytes()).filter(|(one, other)| **one == *other).count() >= 48;
+        !lines.last().is_some_and(is_sum) || lines.iter().any(fits)
+    }
+
+    /// True if the file has its checksum, exactly.
+    pub fn has_sum(path: &Path) -> bool {
+        let (Ok(bytes), Ok(sums)) = (std::fs::read(path), std::fs::read_to_string(sums(path))) else { return false };
+        sums.lines().any(|sum| sum == sum_of(&bytes))
     }
 
     /// Removes the directory `path` if it exists. Durable on return.
@@ -332,5 +342,27 @@ mod tests {
         assert!(!DataDirectory::is_whole(&path, b"fIrst"));
         DataDirectory::replace_summed(&path, b"second").expect("written");
         assert!(DataDirectory::is_whole(&path, b"second") && !DataDirectory::is_whole(&path, b"earlier"));
+    }
+
+    #[test]
+    fn damaged_checksums_condemn_no_whole_file() {
+        let temp = tempfile::tempdir().expect("temp");
+        let path = temp.path().join("identity.json");
+        for content in ["first", "second"] {
+            DataDirectory::replace_summed(&path, content.as_bytes()).expect("written");
+        }
+        let whole = std::fs::read(sums(&path)).expect("read");
+        assert!(DataDirectory::has_sum(&path));
+
+        let flipped = (0..whole.len() * 8).map(|bit| {
+            let mut bytes = whole.clone();
+            bytes[bit / 8] ^= 1 << (bit % 8);
+            bytes
+        });
+        for damaged in flipped.chain([Vec::new(), vec![0; 130], whole[..100].to_vec()]) {
+            std::fs::write(sums(&path), &damaged).expect("written");
+            assert!(DataDirectory::is_whole(&path, b"second"), "{damaged:?}");
+        }
+        assert!(!DataDirectory::has_sum(&path));
     }
 }

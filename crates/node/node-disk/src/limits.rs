@@ -25,3 +25,6 @@ pub const SCRUB_INTERVAL: Duration = Duration::from_secs(24 * 3_600);
 /// Memory of one database in a development cluster: a machine has one for each zone of each Region.
 pub(crate) const DEV_ENGINE: RocksOptions =
     RocksOptions { block_cache_bytes: 8 * 1024 * 1024, memtables_bytes: 16 * 1024 * 1024 };
+
+/// A disk with fewer free inodes counts as full. A flush, a compaction and a snapshot together create fewer files.
+pub(crate) const FREE_INODES_MIN: u64 = 64;

@@ -27,13 +27,16 @@ pub struct Finding {
     /// The id that the node gets by a rebuild under way.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     rebuilt_as: Option<u64>,
+    /// True once a rebuild has saved the database, or found that it need not. It may have replaced the keyring since.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub may_delete_database: bool,
 }
 
 impl Finding {
     /// A finding of this moment.
     pub fn new(what: &str) -> Self {
         let found_at = node_base::SystemClock.now().as_millis();
-        Self { format: FORMAT, what: what.to_owned(), found_at, rebuilt_as: None }
+        Self { format: FORMAT, what: what.to_owned(), found_at, rebuilt_as: None, may_delete_database: false }
     }
 
     /// This finding, with the id that the rebuild gives the node.
@@ -136,7 +139,7 @@ mod tests {
 
     #[test]
     fn finding_format_1_is_pinned() {
-        let finding = Finding { format: 1, what: "x".to_owned(), found_at: 5, rebuilt_as: None };
+        let finding = Finding { found_at: 5, ..Finding::new("x") };
         let text = |finding: &Finding| serde_json::to_string(finding).expect("serialises");
         assert_eq!(text(&finding), r#"{"format":1,"what":"x","found_at":5}"#);
         let resumed = finding.rebuilt_as(NodeId(4));

@@ -9,13 +9,16 @@ use node_base::{NodeError, pace};
 use node_config::{Config, SealConfig};
 use raft::{DiskSpace, Node};
 use rustix::fs::{FallocateFlags, fallocate, statvfs};
-use std::fs::OpenOptions;
-use std::os::unix::fs::OpenOptionsExt as _;
+use std::fs::{Metadata, OpenOptions};
+use std::os::unix::fs::{MetadataExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 use store::rocks::RocksOptions;
 use tokio_util::sync::CancellationToken;
+
+/// The unit in which stat(2) counts the blocks of a file.
+const STAT_BLOCK_BYTES: u64 = 512;
 
 /// The free space of one data directory.
 #[derive(Debug)]
@@ -67,7 +70,10 @@ impl Space {
             return;
         }
         match (room, free) {
-            (DiskSpace::Enough, _) if self.missing_reserve_bytes() > 0 => self.create_reserve(),
+            // A sparse file is not created again: it would be sparse again.
+            (DiskSpace::Enough, _) if self.reserve().is_none_or(|file| file.len() < self.threshold) => {
+                self.create_reserve()
+            }
             (_, Some(free)) if free < self.threshold / 2 => self.delete_reserve(),
             _ => {}
         }
@@ -98,8 +104,13 @@ impl Space {
         if self.has_reserve { self.threshold.saturating_sub(self.held_reserve_bytes()) } else { 0 }
     }
 
+    /// The space that the deletion of the reserve would free. ZFS allocates none.
     fn held_reserve_bytes(&self) -> u64 {
-        std::fs::metadata(DataDirectory::reserve_in(&self.root)).map_or(0, |file| file.len())
+        self.reserve().map_or(0, |file| file.len().min(file.blocks() * STAT_BLOCK_BYTES))
+    }
+
+    fn reserve(&self) -> Option<Metadata> {
+        std::fs::metadata(DataDirectory::reserve_in(&self.root)).ok()
     }
 
     /// Measures the room for a database that has `database_bytes` now. `None` if the check is off, or the disk is unknown.
@@ -140,10 +151,16 @@ pub(crate) fn memtables_bytes_max(disk_bytes: u64) -> u64 {
     (disk_bytes / limits::DISK_PER_MEMTABLES).clamp(limits::MEMTABLES_BYTES_MIN, default)
 }
 
-/// Size and free space of the disk that holds a directory, in bytes.
+/// Size and free space of the disk that holds a directory, in bytes. Without inodes for new files, none is free.
 pub fn size_and_free(directory: &Path) -> Option<(u64, u64)> {
     let disk = statvfs(directory).ok()?;
-    Some((disk.f_blocks.saturating_mul(disk.f_frsize), disk.f_bavail.saturating_mul(disk.f_frsize)))
+    let free_blocks = if lacks_inodes(disk.f_files, disk.f_favail) { 0 } else { disk.f_bavail };
+    Some((disk.f_blocks.saturating_mul(disk.f_frsize), free_blocks.saturating_mul(disk.f_frsize)))
+}
+
+/// A file system that creates inodes as it needs them reports a total of 0.
+fn lacks_inodes(total: u64, free: u64) -> bool {
+    total > 0 && free < limits::FREE_INODES_MIN
 }
 
 fn allocate(path: &Path, bytes: u64) -> Result<(), NodeError> {
@@ -204,6 +221,22 @@ mod tests {
         for (free, millis) in [(None, 200), (Some(0), 200), (Some(9 << 30), 200), (Some(10 << 30), 1_000)] {
             assert_eq!(check_interval(free, 1 << 30), Duration::from_millis(millis), "{free:?}");
         }
+    }
+
+    #[test]
+    fn a_sparse_reserve_is_missing_and_is_not_created_again() {
+        let temp = tempfile::tempdir().expect("temp");
+        let space = Space { root: temp.path().to_owned(), threshold: 1 << 20, has_reserve: true };
+        let file = std::fs::File::create(DataDirectory::reserve_in(temp.path())).expect("created");
+        file.set_len(1 << 20).expect("extended");
+        space.maintain_reserve(Some(1 << 30), DiskSpace::Enough);
+        assert_eq!(space.missing_reserve_bytes(), 1 << 20);
+        assert_eq!(space.classify(Some(3 << 19), DiskSpace::Enough), DiskSpace::Low);
+    }
+
+    #[test]
+    fn only_a_disk_that_counts_inodes_can_lack_them() {
+        assert!(lacks_inodes(1_000, 3) && !lacks_inodes(1_000, 500) && !lacks_inodes(0, 0));
     }
 
     #[test]

@@ -133,11 +133,13 @@ impl Identity {
         };
 
         let matches_checksum = DataDirectory::is_whole(path, text.as_bytes());
-        let identity = Self::from_text(&text).filter(|_| matches_checksum).ok_or_else(|| NodeError::DataDirectory {
-            path: path.to_owned(),
-            reason: "this is not the identity of a node, or it is damaged".to_owned(),
-        })?;
-        Ok(Some(identity))
+        Self::from_text(&text).filter(|_| matches_checksum).map(Some).ok_or_else(|| damaged(path))
+    }
+
+    /// Reads a file that may be damaged, in order to save the node's data. The seal verifies the keys in it.
+    pub fn read_without_checksum(path: &Path) -> Result<Self, NodeError> {
+        let bytes = std::fs::read(path).map_err(NodeError::file("cannot read", path))?;
+        Self::from_text(&String::from_utf8_lossy(&bytes)).ok_or_else(|| damaged(path))
     }
 
     /// Writes the file; the node is a member when this returns.
@@ -184,6 +186,11 @@ impl Identity {
         };
         serde_json::to_string_pretty(&file).expect("strings and numbers serialise")
     }
+}
+
+fn damaged(path: &Path) -> NodeError {
+    let reason = "this is not the identity of a node, or it is damaged".to_owned();
+    NodeError::DataDirectory { path: path.to_owned(), reason }
 }
 
 fn format_for(disk_keys: &WrappedDiskKeys) -> u32 {

@@ -13,9 +13,7 @@ use raft::{ClusterId, Member};
 use recovery::snapshot_file::is_legacy_keyring;
 use rustls::ClientConfig;
 use state_machine::{View, cluster};
-use std::os::unix::fs::MetadataExt as _;
 use std::sync::{Arc, Mutex, PoisonError};
-use std::time::SystemTime;
 
 mod fetch;
 
@@ -27,7 +25,7 @@ pub struct Keyring {
     seal: Arc<dyn Seal>,
     file: KeyringFile,
     cluster: ClusterId,
-    /// Mark of the last valid file. An unchanged file is not read again.
+    /// Mark of the last valid file. An unchanged file is not decrypted again.
     valid_mark: Mutex<Option<FileMark>>,
     /// Held while a next version is stored.
     storing: Mutex<()>,
@@ -41,13 +39,8 @@ pub struct Sealed {
     pub vault: Vault,
 }
 
-/// The metadata that changes when a file is replaced or written.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-struct FileMark {
-    inode: u64,
-    bytes: u64,
-    modified: Option<SystemTime>,
-}
+/// The hash of a file. Its size and time would not show that it has decayed.
+type FileMark = [u8; 32];
 
 impl Keyring {
     /// The keyring of a node, with a locked vault. `dev` is true for a dev cluster.
@@ -250,6 +243,11 @@ impl Keyring {
         }
     }
 
+    /// True if the next start could decrypt the file.
+    pub fn is_file_whole(&self) -> bool {
+        self.file_is_unchanged() || Vault::locked().load(&*self.seal, &self.file).is_ok()
+    }
+
     fn file_is_unchanged(&self) -> bool {
         let valid_mark = *self.valid_mark.lock().unwrap_or_else(PoisonError::into_inner);
         valid_mark.is_some() && valid_mark == self.mark()
@@ -260,8 +258,7 @@ impl Keyring {
     }
 
     fn mark(&self) -> Option<FileMark> {
-        let metadata = std::fs::metadata(&self.file.path).ok()?;
-        Some(FileMark { inode: metadata.ino(), bytes: metadata.len(), modified: metadata.modified().ok() })
+        std::fs::read(&self.file.path).ok().map(|bytes| crypto::sha256(&bytes))
     }
 }
 

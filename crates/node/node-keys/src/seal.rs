@@ -25,7 +25,7 @@ mod status;
 pub mod ticket;
 
 pub use opener::{FileOpener, OpenError};
-pub use replacement::NextRootKey;
+pub use replacement::{FailingSeal, NextRootKey};
 pub use shares::{GivenShares, Progress};
 pub use status::standing;
 

@@ -61,6 +61,7 @@ pub use process::config_check::check;
 pub use process::hardening::{die_with_parent, harden};
 pub use process::logging::{Logging, start as start_logging};
 pub use process::run::serve;
+pub use process::stopped_save::{SealsFrom, save_stopped};
 pub use recovery::snapshot_file;
 pub use rotators::DatabaseRotator;
 pub use state::soft_policies::SoftDenial;

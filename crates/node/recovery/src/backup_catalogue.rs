@@ -2,7 +2,7 @@
 
 use crate::codes::{command, refusal};
 use crate::messages::{
-    AddBackup, AskForBackup, AskForBackupReply, BackupRecord, BackupState, ExpireBackup, RecordDrill,
+    AddBackup, AskForBackup, AskForBackupReply, BackupRecord, BackupState, BranchBackups, ExpireBackup, RecordDrill,
     ReportBackupFailure,
 };
 use crypto::RecordOwner;
@@ -92,6 +92,7 @@ pub fn register(machine: &mut Machine) {
     machine.register::<ReportBackupFailure>();
     machine.register::<RecordDrill>();
     machine.register::<ExpireBackup>();
+    machine.register::<BranchBackups>();
 }
 
 fn row(saved_at: u64) -> Key {
@@ -186,6 +187,21 @@ impl Command for ExpireBackup {
         let mut writes = Writes::new();
         writes.delete(row(self.saved_at));
         writes.put_message(state_row(), &BackupState { expired_at: at.as_millis(), ..state(view) });
+        Ok(writes.into())
+    }
+}
+
+impl Command for BranchBackups {
+    const KIND: u32 = command::BRANCH_BACKUPS;
+    const LEVEL: u32 = feature_level::REVERTS;
+    type Reply = ();
+
+    fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
+        let mut writes = Writes::new();
+        // Every node finds the revert by itself.
+        if state(view).branch == self.from {
+            writes.put_message(state_row(), &BackupState { branch: self.to, ..state(view) });
+        }
         Ok(writes.into())
     }
 }
@@ -288,7 +304,7 @@ mod tests {
         let expected = "080110021a010320042a01053201063807400848095201 61580b6201626a0163700e".replace(' ', "");
         assert_eq!(hex::encode(record.encode_to_vec()), expected);
         assert_eq!(row(1).as_bytes(), [15, 0, 0, 0, 0, 0, 0, 0, 1]);
-        let state = BackupState { asked_at: 1, failure: "f".to_owned(), failed_at: 3, expired_at: 4 };
+        let state = BackupState { asked_at: 1, failure: "f".to_owned(), failed_at: 3, expired_at: 4, branch: 0 };
         assert_eq!(hex::encode(state.encode_to_vec()), "080112016618032004");
     }
 }

@@ -13,6 +13,7 @@ pub(crate) mod command {
     pub(crate) const JUDGE_INHERITANCE: u32 = kind::NODE + 46;
     pub(crate) const EXPIRE_INHERITED_BACKUP: u32 = kind::NODE + 47;
     pub(crate) const NOTE_MERGED_ROWS: u32 = kind::NODE + 49;
+    pub(crate) const BRANCH_BACKUPS: u32 = kind::NODE + 39;
 }
 
 /// The codes with which apply rejects the commands.

@@ -22,6 +22,8 @@ pub struct Past {
     pub saved_at: Timestamp,
     /// The last entry that it has. Releases up to 0.3.0 did not record it.
     pub(crate) log_end: Option<LogPosition>,
+    /// True if the bucket has proved that the cluster was reverted to before this backup.
+    pub is_abandoned: bool,
 }
 
 impl Past {
@@ -35,7 +37,7 @@ impl Past {
     ) -> Result<Self, LoadError> {
         let vault = Arc::new(backup.vault()?);
         let tables = Scratch::load(backup, place, read, &Handle::current(), stop)?;
-        Ok(Self { tables, vault, saved_at, log_end: backup.head().log_end })
+        Ok(Self { tables, vault, saved_at, log_end: backup.head().log_end, is_abandoned: false })
     }
 
     /// Loads a snapshot file, and verifies its proof. `vault` has the file's keyring. Runs on a blocking thread.
@@ -54,6 +56,7 @@ impl Past {
             vault: Arc::new(vault),
             saved_at: Timestamp::from_millis(head.saved_at),
             log_end: head.log_end,
+            is_abandoned: false,
         })
     }
 

@@ -7,10 +7,12 @@ use node_keys::keyring::Sealed;
 use node_records::v1::{BackupHead, IncarnationRecord, NodeRecord, SnapshotFilePiece};
 use node_state::MemberState;
 use prost::Message;
+use raft::{EngineView, Fatal};
 use recovery::backup_catalogue;
 use recovery::snapshot_file::{FRAME_BYTES, HEAD_FORMAT, RowFormat, Writer};
 use state_machine::cluster::{ClusterRecord, KeyringRecord};
-use state_machine::{Key, Replica as _, Table, feature_level};
+use state_machine::history::History;
+use state_machine::{Key, Replica as _, Table, Timestamp, feature_level};
 use std::io::{self, BufWriter, Write};
 use std::sync::Arc;
 use std::time::Duration;
@@ -54,41 +56,51 @@ pub fn save(member: Arc<MemberState>) -> BoxFuture<'static, Result<Pieces, NodeE
             }
         }
 
-        let (sender, receiver) = mpsc::channel(PIECES_WAITING_MAX);
-        let runtime = Handle::current();
-        tokio::task::spawn_blocking(move || {
+        Ok(stream(member.stopping().clone(), move |sink| {
             let _saving_guard = saving_guard;
-            let stop = member.stopping().clone();
-            let sink = PieceSink {
-                sender: sender.clone(),
-                runtime: runtime.clone(),
-                stop,
-                stall: limits::SNAPSHOT_STALL_TIMEOUT,
-            };
-            let written = match has_ended {
-                true => super::whole_log::write(&member, sink),
-                false => begin(&member).and_then(|(view, head, keyring)| write(&*view, &head, &keyring, sink)),
-            };
-            match written {
-                Ok((rows, bytes)) => tracing::info!(rows, bytes, "saved a snapshot for the operator"),
-                Err(cause) => {
-                    tracing::warn!(%cause, "failed to save a snapshot");
-                    // Not awaited: an operator who reads nothing must not block the next save.
-                    runtime.spawn(async move { sender.send(Err(Status::aborted(cause.to_string()))).await });
-                }
+            match has_ended {
+                true => super::whole_log::write(&member, sink)?,
+                false => begin(&member).and_then(|(view, head, keyring)| write(&*view, &head, &keyring, sink))?,
             }
-        });
-        Ok(ReceiverStream::new(receiver))
+            Ok(Vec::new())
+        }))
     })
 }
 
-/// Writes a file. Returns the numbers of its rows and bytes.
+/// Runs `write` on a blocking thread. It returns what the file lacks.
+pub(super) fn stream(
+    stop: CancellationToken,
+    write: impl FnOnce(PieceSink) -> Result<Vec<String>, NodeError> + Send + 'static,
+) -> Pieces {
+    let (sender, receiver) = mpsc::channel(PIECES_WAITING_MAX);
+    let stall = limits::SNAPSHOT_STALL_TIMEOUT;
+    let sink = PieceSink { sender: sender.clone(), runtime: Handle::current(), stop, stall };
+    let writing = tokio::task::spawn_blocking(move || write(sink));
+
+    // In a task of its own: an operator who reads nothing must not block the next save.
+    tokio::spawn(async move {
+        let written = writing.await.unwrap_or_else(|_| Err(NodeError::Refused("failed to read the tables".to_owned())));
+        let unreadable = match written {
+            Ok(unreadable) => unreadable,
+            Err(cause) => {
+                tracing::warn!(%cause, "failed to save a snapshot");
+                return drop(sender.send(Err(Status::aborted(cause.to_string()))).await);
+            }
+        };
+        for names in unreadable.chunks(ROWS_AT_ONCE) {
+            let _ = sender.send(Ok(SnapshotFilePiece { bytes: Vec::new(), unreadable: names.to_vec() })).await;
+        }
+    });
+    ReceiverStream::new(receiver)
+}
+
+/// Writes a file.
 pub(super) fn write(
     view: &dyn TableView,
     head: &BackupHead,
     keyring: &Sealed,
     sink: impl Write,
-) -> Result<(u64, u64), NodeError> {
+) -> Result<(), NodeError> {
     let failed = |cause: io::Error| NodeError::Refused(format!("the snapshot could not be sent: {cause}"));
     let sink = BufWriter::with_capacity(PIECE_BYTES, sink);
     let mut writer = Writer::begin(sink, head, &keyring.bytes, row_format(view, keyring)?).map_err(failed)?;
@@ -108,7 +120,8 @@ pub(super) fn write(
 
     let prove = |hash: &[u8; 32]| keyring.vault.prove_snapshot(hash).map_err(io::Error::other);
     let (_, rows, bytes) = writer.end(prove).map_err(failed)?;
-    Ok((rows, bytes))
+    tracing::info!(rows, bytes, "saved a snapshot");
+    Ok(())
 }
 
 /// Until an upgrade is complete, the operator may go back to a release that cannot read encrypted rows.
@@ -124,7 +137,7 @@ pub(crate) fn begin(member: &MemberState) -> Result<(Box<dyn TableView + '_>, Ba
     let mut tries = 0;
     loop {
         let view = member.stored_tables();
-        match head(member, &*view, None) {
+        match head_and_keyring(member, &*view, None) {
             Ok((head, keyring)) => return Ok((view, head, keyring)),
             Err(_) if tries < KEYRING_TRIES => tries += 1,
             Err(cause) => return Err(cause),
@@ -134,11 +147,29 @@ pub(crate) fn begin(member: &MemberState) -> Result<(Box<dyn TableView + '_>, Ba
 }
 
 /// The head, and the keyring file: of the version `held`, or else of the one that the tables need.
-pub(super) fn head(
+pub(super) fn head_and_keyring(
     member: &MemberState,
     view: &dyn TableView,
     held: Option<u64>,
 ) -> Result<(BackupHead, Sealed), NodeError> {
+    let saver = Saver { name: &member.node.status().member.name, now: member.clock.now(), fatal: &member.fatal };
+    let head = head(view, saver, held)?;
+    // The keyring is read first, so that a new one is never sealed under a root key that has been replaced.
+    let vault = member.keyring.read_version(head.keyring_held)?;
+    let bytes =
+        vault.keyring_sealed_by(&shares_mac::file_seal(member)?).map_err(NodeError::crypto("sealing the keyring"))?;
+    Ok((head, Sealed { bytes, vault }))
+}
+
+/// The node that saves a file.
+pub(super) struct Saver<'a> {
+    pub(super) name: &'a str,
+    pub(super) now: Timestamp,
+    pub(super) fatal: &'a Fatal,
+}
+
+/// The head of a file with the keyring of the version `held`, or else with the one that the tables need.
+pub(super) fn head(view: &dyn TableView, saver: Saver<'_>, held: Option<u64>) -> Result<BackupHead, NodeError> {
     let missing =
         || NodeError::Refused("this node has not applied the cluster's bootstrap entry yet; ask another".to_owned());
     let cluster: ClusterRecord = setting(view, "cluster")?.ok_or_else(missing)?;
@@ -146,29 +177,24 @@ pub(super) fn head(
     let incarnation: Option<IncarnationRecord> = setting(view, "incarnation")?;
     let standing = view.meta()?.ok_or_else(missing)?;
 
-    // The keyring is read first, so that a new one is never sealed under a root key that has been replaced.
-    let keyring_held = held.unwrap_or(keyring.version);
-    let vault = member.keyring.read_version(keyring_held)?;
-    let bytes =
-        vault.keyring_sealed_by(&shares_mac::file_seal(member)?).map_err(NodeError::crypto("sealing the keyring"))?;
-
-    let head = BackupHead {
+    Ok(BackupHead {
         format: HEAD_FORMAT,
         cluster_id: cluster.cluster_id,
         incarnation: cluster.incarnation,
         incarnation_id: incarnation.map_or_else(Vec::new, |record| record.id),
         region: cluster.region,
         dev: cluster.dev,
-        saved_at: member.clock.now().as_millis(),
-        saved_by: member.node.status().member.name,
+        saved_at: saver.now.as_millis(),
+        saved_by: saver.name.to_owned(),
         version: env!("CARGO_PKG_VERSION").to_owned(),
         log_end: raft::SavedState::read(&standing).map(|state| state.log_end().into()),
         standing,
-        keyring_held,
+        keyring_held: held.unwrap_or(keyring.version),
         keyring_needed: keyring.version,
         next_node: next_node(view)?,
-    };
-    Ok((head, Sealed { bytes, vault }))
+        unreadable_parts: 0,
+        history: Some(History::of(&EngineView::new(Box::new(view), saver.fatal))),
+    })
 }
 
 /// The id of the next node.
@@ -194,7 +220,7 @@ fn setting<M: Message + Default>(view: &dyn TableView, name: &str) -> Result<Opt
 
 /// Sends the bytes to the operator. Fails when the operator reads nothing for [`limits::SNAPSHOT_STALL_TIMEOUT`]: a save keeps
 /// old data on the disk.
-struct PieceSink {
+pub(super) struct PieceSink {
     sender: mpsc::Sender<Result<SnapshotFilePiece, Status>>,
     runtime: Handle,
     stop: CancellationToken,
@@ -204,7 +230,7 @@ struct PieceSink {
 impl Write for PieceSink {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         let bytes = &bytes[..bytes.len().min(PIECE_BYTES)];
-        let piece = SnapshotFilePiece { bytes: bytes.to_vec() };
+        let piece = SnapshotFilePiece { bytes: bytes.to_vec(), unreadable: Vec::new() };
         let sent = self.runtime.block_on(async {
             tokio::select! {
                 sent = self.sender.send(Ok(piece)) => sent.map_err(|_| "the operator hung up"),

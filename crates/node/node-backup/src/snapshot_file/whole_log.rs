@@ -20,13 +20,13 @@ use store::{Row, StoreError, TableView};
 /// When the node has no keyring, or the disk fails.
 pub fn save_to(member: Arc<MemberState>, path: PathBuf) -> BoxFuture<'static, Result<(), NodeError>> {
     Box::pin(async move {
-        let saving = move || DataDirectory::replace_by(&path, |file| write(&member, file).map(drop));
+        let saving = move || DataDirectory::replace_by(&path, |file| write(&member, file));
         tokio::task::spawn_blocking(saving).await.map_err(failed)?
     })
 }
 
-/// Writes the tables with the rest of the log applied. Returns the numbers of rows and bytes.
-pub(super) fn write(member: &MemberState, sink: impl Write) -> Result<(u64, u64), NodeError> {
+/// Writes the tables with the rest of the log applied.
+pub(super) fn write(member: &MemberState, sink: impl Write) -> Result<(), NodeError> {
     let tables = member.stored_tables();
     let meta = tables.meta()?;
     let applied = meta.as_deref().and_then(SavedState::read).map_or(0, |standing| standing.applied());
@@ -47,7 +47,7 @@ pub(super) fn write(member: &MemberState, sink: impl Write) -> Result<(u64, u64)
     member.keyring.open_own()?;
 
     let view = WholeLog { rows, meta };
-    let (mut head, keyring) = save::head(member, &view, member.keyring.held().map(|held| held.version))?;
+    let (mut head, keyring) = save::head_and_keyring(member, &view, member.keyring.held().map(|held| held.version))?;
     // If the log has changed meanwhile, nobody knows where the rows end.
     head.log_end = (raft::log_end(&member.engine, &member.fatal)? == log_end).then(|| log_end.into());
     save::write(&view, &head, &keyring, sink)
@@ -57,9 +57,10 @@ fn failed(cause: impl std::fmt::Display) -> NodeError {
     NodeError::Refused(format!("failed to save the node's log: {cause}"))
 }
 
-struct WholeLog<'a> {
-    rows: Overlay<'a>,
-    meta: Option<Vec<u8>>,
+/// The tables with the rest of the log applied.
+pub(super) struct WholeLog<'a> {
+    pub(super) rows: Overlay<'a>,
+    pub(super) meta: Option<Vec<u8>>,
 }
 
 impl TableView for WholeLog<'_> {

@@ -47,8 +47,22 @@ pub(super) async fn encrypt(kms: &KmsSeal, key: &Secret) -> Result<Vec<u8>, KmsS
 /// The reason, for the operator.
 pub(super) async fn decrypt(kms: &KmsSeal, blob: &[u8]) -> Result<Secret, KmsSealError> {
     let blob = BASE64_STANDARD.encode(blob);
-    let response = call(kms, "Decrypt", json!({ "KeyId": kms.key_id, "CiphertextBlob": blob })).await?;
+    let response = match call(kms, "Decrypt", json!({ "KeyId": kms.key_id, "CiphertextBlob": blob })).await {
+        Err(rejected @ KmsSealError::Rejected { .. }) if kms.key_id.contains("alias/") => {
+            decrypt_under_previous_key(kms, &blob).await.ok_or(rejected)?
+        }
+        response => response?,
+    };
     base64_field(&response, "Plaintext").map(Secret::new)
+}
+
+/// Decrypts with the key that the blob names, after the alias was moved. That key must be in the account of the alias: anybody can
+/// let this node decrypt with a key of their own, and could then forge its backups.
+async fn decrypt_under_previous_key(kms: &KmsSeal, blob: &str) -> Option<Value> {
+    let decrypted = call(kms, "Decrypt", json!({ "CiphertextBlob": blob })).await.ok()?;
+    let probe = call(kms, "Encrypt", json!({ "KeyId": kms.key_id, "Plaintext": "AA==" })).await.ok()?;
+    let account = |response: &Value| Some(response["KeyId"].as_str()?.split_once(":key/")?.0.to_owned());
+    (account(&decrypted)? == account(&probe)?).then_some(decrypted)
 }
 
 async fn call(kms: &KmsSeal, operation: &str, mut input: Value) -> Result<Value, KmsSealError> {

@@ -17,30 +17,49 @@ use std::path::Path;
 pub struct NextRootKey {
     seal: RootSeal,
     replaced_stanzas: Vec<Stanza>,
+    /// Why a seal of the current key does not wrap this one.
+    pub left_out: Option<String>,
+}
+
+/// What a seal that fails means for a new root key.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum FailingSeal {
+    /// No key is generated.
+    IsAnError,
+    /// The other seals wrap the key. For a node that cannot decrypt its tables until it has stored a new keyring.
+    IsLeftOut,
 }
 
 impl NextRootKey {
     /// Generates the key. Changes nothing.
     ///
     /// # Errors
-    /// When one of the seals on the disk does not work, or is not among `seals`.
+    /// When one of the seals on the disk does not work, or is not among `seals`, unless it may be left out.
     pub fn generate<'a>(
         current: &'a RootSeal,
         seals: &'a Seals,
         data_dir: &'a Path,
+        failing: FailingSeal,
     ) -> BoxFuture<'a, Result<Self, NodeError>> {
         Box::pin(async move {
             let root = RootKey::generate();
             let replaced_stanzas = current.stanzas();
             let mut stanzas = Vec::new();
+            let mut failures = Vec::new();
             for stanza in &replaced_stanzas {
-                let wrapped = wrap_like(stanza, &root, seals, data_dir).await;
-                stanzas
-                    .push(wrapped.map_err(|cause| NodeError::Refused(format!("the seal {}: {cause}", stanza.kind)))?);
+                match wrap_like(stanza, &root, seals, data_dir).await {
+                    Ok(wrapped) => stanzas.push(wrapped),
+                    Err(cause) => failures.push(format!("the seal {}: {cause}", stanza.kind)),
+                }
             }
 
+            let left_out = failures.into_iter().next();
+            if let Some(failure) = left_out.clone().filter(|_| failing == FailingSeal::IsAnError || stanzas.is_empty())
+            {
+                return Err(NodeError::Refused(failure));
+            }
             let seal = RootSeal::new(root, &stanzas, Vec::new()).map_err(NodeError::crypto("wrapping the root key"))?;
-            Ok(Self { seal, replaced_stanzas })
+            Ok(Self { seal, replaced_stanzas, left_out })
         })
     }
 

@@ -318,6 +318,8 @@ pub const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
 pub const PROBE_GRACE: Duration = Duration::from_secs(2);
 /// Interval of the check for deleted files. A crash within it loses them.
 pub const FILE_CHECK_INTERVAL: Duration = Duration::from_secs(1);
+/// One of this many checks also reads the manifest and the write-ahead logs, which can have tens of megabytes.
+pub const FILE_CHECKS_PER_DECAY_CHECK: u64 = 60;
 /// Checks without a further deletion before a node restarts to create its files anew.
 pub const QUIET_CHECKS_BEFORE_RESTART: u32 = 5;
 /// Deleted files are reported for this long: until a daily job has run again.

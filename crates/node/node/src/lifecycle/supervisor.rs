@@ -156,6 +156,10 @@ impl Supervisor {
 
     /// Reports what a recovery on this node keeps and loses.
     pub(crate) async fn plan_recovery(&self) -> Result<(&Arc<Member>, RecoveryPlan), NodeError> {
+        // A node that has failed to rejoin starts on its old data once the promoted site is silent. That must not wait for its next retry.
+        if matches!(self.start_failure(), Some(StartFailure::Rejoining(_))) {
+            self.start_again().await?;
+        }
         let member = self.member().ok_or_else(|| NodeError::Refused(self.without_member()))?;
         supersession::reject_second_recovery(member, &self.config()).await?;
         let plan = match member.recovers_from_file() {

@@ -8,4 +8,5 @@ pub(crate) mod logging;
 pub(crate) mod metrics;
 mod reload;
 pub(crate) mod run;
+pub(crate) mod stopped_save;
 mod traces;

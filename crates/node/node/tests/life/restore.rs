@@ -25,6 +25,7 @@ async fn save_snapshot_file(config: &Config) -> Vec<u8> {
 async fn restore(node: &RunningNode, file: &[u8]) -> Result<u64, String> {
     let pieces = file.chunks(1 << 18).map(|piece| RestoreSnapshotRequest {
         keep_ca: false,
+        accept_damage: false,
         bytes: piece.to_vec(),
         force: false,
     });

@@ -10,6 +10,8 @@
 //!                                          /backups/<n>  the manifest of a backup
 //!                                          /rows/<id>    a chunk of rows
 //! ```
+//!
+//! After a revert, an incarnation goes on in `<cluster>-<incarnation>.<branch>`. Only `alive` and `superseded` stay in its first directory.
 
 use crate::HostError;
 use crate::UnknownFormat;
@@ -103,6 +105,11 @@ impl Objects {
         Self { folder, ..self.clone() }
     }
 
+    /// The first directory of the same incarnation.
+    pub fn of_incarnation(&self) -> Self {
+        self.in_directory(split_directory(&self.folder).0.to_owned())
+    }
+
     /// Creates or replaces an object.
     pub async fn put(&self, name: &str, body: Vec<u8>) -> Result<(), BucketError> {
         self.bucket.write(&self.path(name), body).await.map_err(self.failed("write", name))
@@ -194,6 +201,17 @@ pub fn directory_of(cluster: ClusterId, incarnation: Incarnation) -> String {
     if incarnation.is_restored() { format!("{cluster}-{incarnation}") } else { format!("{cluster}-1") }
 }
 
+/// The directory of a branch of an incarnation. `first` is from [`directory_of`], and is that of branch 0.
+pub fn branch_directory(first: String, branch: u64) -> String {
+    if branch == 0 { first } else { format!("{first}.{branch}") }
+}
+
+/// The arguments of [`branch_directory`].
+pub fn split_directory(directory: &str) -> (&str, u64) {
+    let split = directory.split_once('.').and_then(|(first, branch)| Some((first, branch.parse().ok()?)));
+    split.unwrap_or((directory, 0))
+}
+
 /// The object with the keys that a node has sealed.
 pub fn keys_of(node: &str) -> String {
     format!("keys/{node}")
@@ -221,5 +239,8 @@ mod tests {
         assert_eq!(folder(Incarnation::default()), format!("{}-1", "07".repeat(16)));
         assert_eq!(folder(first), format!("{}-{}", "07".repeat(16), "08".repeat(16)));
         assert_ne!(folder(first), folder(second));
+        for branch in [0, 7] {
+            assert_eq!(split_directory(&branch_directory(folder(first), branch)), (folder(first).as_str(), branch));
+        }
     }
 }

@@ -2,10 +2,32 @@
 //!
 //! A restore, recovery or promotion forks the history: what the previous incarnation wrote afterwards is lost. A row that
 //! differs is a lost change, unless its [`Original`] or a [`Position`] proves that it is not.
+//!
+//! # Why the cases are complete
+//!
+//! The tables list every fork that led to them. Both lists begin with the same forks, and so both sides have been in the
+//! incarnation that follows those. Each side is still in it, or has left it by its next fork. Within that incarnation, the two
+//! either lie on one log, or a revert has parted them: [`state_machine::history`] tells. That leaves these cases:
+//!
+//! | one log | `past` has left | the cluster has left | verdict |
+//! | --- | --- | --- | --- |
+//! | no | any | any | `Unknown`: no row was kept as it was at the revert |
+//! | yes | no | no | `past` is an ancestor. It cannot be ahead: a read barrier precedes the comparison |
+//! | yes | no | yes | `Ours`. `past` is before the fork (an ancestor), at it, or after it |
+//! | yes | yes | yes | the earlier fork is the last common state, and that side has the originals: `Theirs` or `Ours` |
+//! | yes | yes | no | `Unknown`: the cluster has gone on, and has kept no originals |
+//!
+//! Releases up to 0.2.0 recorded no forks, so ids of incarnations that do not fit are `Unknown`, too. Those up to 0.3.0 recorded no
+//! log position, so an order can be unknown. Those up to 0.4.0 recorded no terms, so a revert before the upgrade shows only in a
+//! `past` that is later than the cluster.
+//!
+//! Only a proof drops a difference or lets a merge overwrite: that `past` is an ancestor or settled, or that a row is as its
+//! original. So whatever is unknown costs the operator a decision, and loses nothing. Keys are compared in every case but the first
+//! of these.
 
 use super::change::Change;
 use super::notes::UNKNOWN_SOURCE;
-use super::position::{Position, incarnation};
+use super::position::{Position, common_forks, incarnation};
 use crate::messages::{MergedRow, NoteMergedRows};
 use crate::originals::{self, Original};
 use crate::tracked_tables;
@@ -42,12 +64,10 @@ impl<'a> Histories<'a> {
     pub(super) fn new(past: &'a dyn View, position: Position, present: &'a dyn View) -> Self {
         let theirs = forks::all(past);
         let ours = forks::all(present);
-        // The originals of a common fork may have expired on one side only.
-        let identity = |fork: &Fork| Fork { has_originals: false, ..fork.clone() };
-        let fork_index =
-            ours.iter().zip(&theirs).take_while(|(ours, theirs)| identity(ours) == identity(theirs)).count();
+        let fork_index = common_forks(past, present);
 
         let parting = match (ours.into_iter().nth(fork_index), theirs.into_iter().nth(fork_index)) {
+            _ if position.is_abandoned(past) => Parting::Unknown,
             (Some(fork), None) if fork.ended_id == position.incarnation_id => {
                 // A fork of 0.3.0 has no log position, but a later event proves a later entry.
                 let has_later_event = event_log::next_position(past) > fork.last_event + 1;

@@ -116,7 +116,7 @@ pub async fn examine(host: Arc<dyn Host>, past: Arc<Past>) -> Result<Inheritance
 pub(crate) fn check_manageable(host: &dyn Host, past: &Past, key: &SavedKey) -> Result<(), RestoreError> {
     let lost = past.local();
     let present = host.replica().local();
-    let histories = Histories::new(&*lost, Position::of(past), &*present);
+    let histories = Histories::new(&*lost, Position::of(past, &*present), &*present);
     if histories.is_ancestor() || deleted_keys(&*present).contains(key.key_id()) {
         return Ok(());
     }
@@ -145,7 +145,7 @@ impl Sides {
         let compared = tokio::task::spawn_blocking(move || {
             let lost = past.local();
             let present = host.replica().local();
-            compare(&Histories::new(&*lost, Position::of(&past), &*present))
+            compare(&Histories::new(&*lost, Position::of(&past, &*present), &*present))
         });
         compared.await.map_err(|_| RestoreError::Panicked)
     }

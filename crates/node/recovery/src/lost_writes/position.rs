@@ -6,27 +6,43 @@
 use crate::Past;
 use crate::codes::command;
 use crate::messages::{IncarnationId, SettleLostWrites};
-use state_machine::forks::{Fork, LogPosition};
+use state_machine::forks::{self, Fork, LogPosition};
+use state_machine::history::History;
 use state_machine::{
     Applied, Command, Key, Refusal, Replica as _, Table, Timestamp, View, Writes, feature_level, get_message,
-    get_number, trusted_time,
+    get_number,
 };
 use std::cmp::Ordering;
+
+/// Follows the id of an incarnation in that of an abandoned log.
+const ABANDONED: &[u8] = b"abandoned";
 
 /// A state in the history of an incarnation.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Position {
     pub(super) incarnation_id: Vec<u8>,
     pub(super) log_end: Option<LogPosition>,
-    /// See [`trusted_time::position`].
+    /// See [`state_machine::trusted_time::position`].
     pub(super) time: u64,
 }
 
 impl Position {
-    /// The position of a backup or snapshot file.
-    pub fn of(past: &Past) -> Self {
+    /// The position of a backup or snapshot file. After a revert, its log is not the one that `present` has of its incarnation.
+    /// It then counts as an incarnation of its own, so that nothing orders it among the states of that log.
+    pub fn of(past: &Past, present: &dyn View) -> Self {
         let view = past.local();
-        Self { incarnation_id: incarnation(&*view).id, log_end: past.log_end, time: trusted_time::position(&*view) }
+        let history = History::of(&*view);
+        let mut incarnation_id = incarnation(&*view).id;
+        if past.is_abandoned || !shares_log(&*view, present) {
+            incarnation_id.extend(ABANDONED);
+            incarnation_id.extend(history.terms.last().into_iter().flat_map(|term| &term.id));
+        }
+        Self { incarnation_id, log_end: past.log_end, time: history.time }
+    }
+
+    /// True for a state that a revert has left behind.
+    pub(super) fn is_abandoned(&self, past: &dyn View) -> bool {
+        self.incarnation_id != incarnation(past).id
     }
 
     /// The last state of the ended incarnation that its successor has.
@@ -73,6 +89,30 @@ impl Position {
         let log_end = get_message(present, settled_log_row(&self.incarnation_id).as_bytes());
         Self { incarnation_id: self.incarnation_id.clone(), log_end, time }.includes(self)
     }
+}
+
+/// False if the two have parted before either of them has left the last incarnation that they have in common.
+fn shares_log(past: &dyn View, present: &dyn View) -> bool {
+    let common_forks = common_forks(past, present);
+    let until_fork = |view: &dyn View| Some(History::of(view).until(forks::all(view).get(common_forks)?.position));
+    match (until_fork(past), until_fork(present)) {
+        (None, None) if incarnation(past).id == incarnation(present).id => {
+            History::of(present).includes(&History::of(past))
+        }
+        (theirs, Some(ours)) => {
+            let theirs = theirs.unwrap_or_else(|| History::of(past));
+            ours.includes(&theirs) || theirs.includes(&ours)
+        }
+        // Nothing orders these anyway.
+        (_, None) => true,
+    }
+}
+
+/// The number of forks that both have.
+pub(super) fn common_forks(past: &dyn View, present: &dyn View) -> usize {
+    // The originals of a common fork may have expired on one side only.
+    let identities = |view: &dyn View| forks::all(view).into_iter().map(|fork| Fork { has_originals: false, ..fork });
+    identities(present).zip(identities(past)).take_while(|(ours, theirs)| ours == theirs).count()
 }
 
 /// The term comes first: a deposed leader can have a longer log, whose end was never committed.

@@ -34,6 +34,8 @@ pub const FRAME_BYTES: usize = 64 * 1024;
 pub(super) const FRAME_BYTES_MAX: usize = 32 * 1024 * 1024;
 /// Format number of the head's message.
 pub const HEAD_FORMAT: u32 = 1;
+/// That of a file which lacks unreadable parts of its database. Releases up to 0.4.0 would use it without a warning.
+pub const INCOMPLETE_HEAD_FORMAT: u32 = 2;
 
 /// The number of a row's table.
 pub(super) fn table_of(key: &[u8]) -> u8 {

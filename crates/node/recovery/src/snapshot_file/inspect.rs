@@ -2,6 +2,7 @@
 
 use super::{BackupError, Reader};
 use state_machine::Table;
+use state_machine::history::History;
 use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::BufReader;
@@ -44,10 +45,12 @@ pub struct Inspection {
     pub bytes: u64,
     /// The hash over the whole file, hexadecimal.
     pub sha256: String,
+    /// How many parts of the database could not be read.
+    pub unreadable_parts: u64,
 }
 
 /// The origin of a file: its cluster, incarnation, and last applied entry.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq)]
 pub struct Lineage {
     /// Hexadecimal.
     pub cluster_id: String,
@@ -55,6 +58,10 @@ pub struct Lineage {
     pub incarnation_id: String,
     /// The last entry that the tables have applied.
     pub applied: u64,
+    /// `None` for a file of a release up to 0.4.0.
+    pub history: Option<History>,
+    /// True if parts of the database could not be read.
+    pub is_incomplete: bool,
 }
 
 /// Reads the head alone.
@@ -67,6 +74,8 @@ pub fn lineage(path: &Path) -> Result<Lineage, BackupError> {
         cluster_id: reader.cluster.to_string(),
         incarnation_id: reader.incarnation.to_string(),
         applied: reader.standing.applied(),
+        is_incomplete: reader.head.unreadable_parts > 0,
+        history: reader.head.history,
     })
 }
 
@@ -97,6 +106,7 @@ pub fn inspect(path: &Path) -> Result<Inspection, BackupError> {
         rows: reader.rows_read(),
         bytes: reader.bytes(),
         sha256: hex::encode(reader.hash()),
+        unreadable_parts: reader.head.unreadable_parts,
         keyring_version: reader.head.keyring_held,
         saved_at: reader.head.saved_at,
         dev: reader.head.dev,

@@ -9,7 +9,7 @@ mod tests;
 mod write;
 
 pub use encrypt::encrypt;
-pub use format::{FRAME_BYTES, HEAD_FORMAT};
+pub use format::{FRAME_BYTES, HEAD_FORMAT, INCOMPLETE_HEAD_FORMAT};
 pub use inspect::{Inspection, Lineage, inspect, lineage};
 pub use read::{BackupError, Reader, is_legacy_keyring};
 pub use write::{RowFormat, Writer};

@@ -1,7 +1,8 @@
 //! Reads a snapshot file as a stream. A frame is used only once its checksum is verified, and the file only once its tail is.
 
 use super::format::{
-    CHECK_BYTES, FRAME_BYTES_MAX, FRAME_HEAD_BYTES, HEAD_FORMAT, LEGACY_MAGIC, MAGIC, PLAIN_MAGIC, kind, table_of,
+    CHECK_BYTES, FRAME_BYTES_MAX, FRAME_HEAD_BYTES, HEAD_FORMAT, INCOMPLETE_HEAD_FORMAT, LEGACY_MAGIC, MAGIC,
+    PLAIN_MAGIC, kind, table_of,
 };
 use crate::UnknownFormat;
 use crate::messages::BackupHead;
@@ -25,6 +26,12 @@ pub enum BackupError {
     /// The checks are correct, but the proof is not.
     #[error("the snapshot file was changed after it was saved: its checksums fit, its proof does not")]
     Changed,
+    /// It is used only with the operator's confirmation.
+    #[error(
+        "the snapshot file lacks {0} unreadable parts of its database, which may have been a Deny, a revocation or a key. To use \
+         it anyway, add --accept-damage"
+    )]
+    Incomplete(u64),
     /// A later version saved the file.
     #[error(transparent)]
     UnknownFormat(#[from] UnknownFormat),
@@ -92,11 +99,12 @@ impl<R: Read> Reader<R> {
         let head = head.map_err(|_| malformed_head(at))?;
 
         let saved_by = format!("in the snapshot file of version {}", head.version);
-        UnknownFormat::check(format_args!("the head {saved_by}"), head.format, HEAD_FORMAT)?;
+        UnknownFormat::check(format_args!("the head {saved_by}"), head.format, INCOMPLETE_HEAD_FORMAT)?;
         for stored in raft::stored_formats(&head.standing, &[]) {
             UnknownFormat::check(format_args!("{} {saved_by}", stored.what), stored.found, stored.known)?;
         }
-        ensure(head.format == HEAD_FORMAT, at, "its head is malformed")?;
+        let format = if head.unreadable_parts == 0 { HEAD_FORMAT } else { INCOMPLETE_HEAD_FORMAT };
+        ensure(head.format == format, at, "its head is malformed")?;
 
         let cluster = head.cluster_id.as_slice().try_into().map(ClusterId).map_err(|_| malformed_head(at))?;
         let incarnation = Incarnation::from_wire(&head.incarnation_id).map_err(|_| malformed_head(at))?;

@@ -230,7 +230,7 @@ fn a_later_format_is_named_and_not_called_damage() {
     // The last byte of the magic is the format's version.
     later[7] = 4;
     let later_head = encode_file_with(&BackupHead { format: 4, ..head() }, &[], |_| Vec::new());
-    for (file, found, known) in [(later, "has format 4", "up to 3"), (later_head, "has format 4", "up to 1")] {
+    for (file, found, known) in [(later, "has format 4", "up to 3"), (later_head, "has format 4", "up to 2")] {
         let message = read(&file).expect_err("rejected").to_string();
         assert!(message.contains(found) && message.contains(known) && !message.contains("damaged"), "{message}");
     }

@@ -15,6 +15,7 @@ use crate::base::messages::v1::{
     AwaitStandbyRequest, AwaitStandbyResponse, DescribeStandbyRequest, FoundRequest, FoundResponse, KnownSuccession,
     MemberAddresses, RemoveVoterRequest, RemoveVoterResponse, StandbyNode,
 };
+use crate::base::messages::v1::{CompareHistoryRequest, CompareHistoryResponse};
 use crate::base::messages::v1::{CountRecentCallsRequest, CountRecentCallsResponse};
 use crate::base::messages::v1::{DigestTablesRequest, TableDigests};
 use crate::base::messages::v1::{RateUse, ReportRateUsesRequest, ReportRateUsesResponse};
@@ -37,12 +38,15 @@ use node_keys::identity::Identity;
 use node_keys::keyring;
 use node_keys::keyring::Keyring;
 use node_keys::own_identity::OwnIdentity;
+use node_keys::seal::FailingSeal;
 use node_peers::dial::is_reachable;
 use node_peers::known_peers::KnownPeers;
 use node_peers::{join_token, leadership};
 use node_records::{records, root_keys};
 use node_state::recovery_claim::{RecoveryClaim, begun_by};
+use prost::Message as _;
 use raft::{Caller, CallerStatus, ExtraRoutes, NodeSlot, PeerName, SharedTls};
+use state_machine::history::History;
 use state_machine::{Clock, Command, NodeId, Refusal, Replica as _, RequestId, Timestamp, cluster, feature_level};
 use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
@@ -216,6 +220,26 @@ impl PeerService for PeerPort {
         }))
     }
 
+    async fn compare_history(
+        &self,
+        request: Request<CompareHistoryRequest>,
+    ) -> Result<Response<CompareHistoryResponse>, Status> {
+        let peer = self.member(&request)?;
+        let CompareHistoryRequest { history, synced_index } = request.into_inner();
+        let theirs = history.map(|bytes| History::decode(bytes.as_slice())).transpose();
+        let theirs = theirs.map_err(|_| Status::invalid_argument("the history is malformed"))?;
+
+        // The barrier proves that this node belongs to the majority, which the peer will get its data from.
+        let node = self.node()?;
+        let own = History::of(&node.read().await.map_err(|cause| Status::unavailable(cause.to_string()))?);
+        // Below the feature level REVERTS, a history has no terms and proves nothing.
+        let has_all = match theirs.filter(|theirs| !theirs.terms.is_empty()) {
+            Some(theirs) => own.includes(&theirs),
+            None => node.has_all_entries_of(peer, synced_index),
+        };
+        Ok(Response::new(CompareHistoryResponse { has_all }))
+    }
+
     async fn status(&self, request: Request<StatusRequest>) -> Result<Response<StatusResponse>, Status> {
         self.authenticate(&request)?;
         let status = self.status.get().and_then(|source| source());
@@ -241,7 +265,10 @@ impl PeerService for PeerPort {
     async fn try_seals(&self, request: Request<TrySealsRequest>) -> Result<Response<TrySealsResponse>, Status> {
         self.member(&request)?;
         let member = self.owner()?;
-        member.next_root_key().await.map_err(|cause| Status::failed_precondition(cause.to_string()))?;
+        member
+            .next_root_key(FailingSeal::IsAnError)
+            .await
+            .map_err(|cause| Status::failed_precondition(cause.to_string()))?;
         Ok(Response::new(TrySealsResponse {}))
     }
 

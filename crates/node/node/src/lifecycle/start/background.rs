@@ -21,6 +21,7 @@ use node_config::LiveConfig;
 use node_disk::space::Space;
 use node_disk::{scrub, space};
 use node_keys::keyring;
+use node_keys::seal::FailingSeal;
 use node_peers::known_peers;
 use operation::Jobs;
 use state_machine::Replica as _;
@@ -94,7 +95,8 @@ async fn keep_keyring_current(member: Arc<Member>) {
         let outcome = match committed {
             Some(committed) => {
                 let peers = member.others_or_admitted();
-                let before_fetch = member.replace_root_key_if_due();
+                // The tables may be under the new epoch already, so this must not wait for the repair of a seal.
+                let before_fetch = member.replace_root_key_if_due(FailingSeal::IsLeftOut);
                 let loaded = member.keyring.load_or_fetch(committed, &peers, &member.client_tls(), before_fetch).await;
                 loaded.and_then(|()| member.keyring.remove_leftovers(&committed))
             }

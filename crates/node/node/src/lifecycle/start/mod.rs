@@ -7,6 +7,7 @@ mod copy_identity;
 mod fork_position;
 pub(crate) mod formats;
 pub(crate) mod join;
+pub(crate) mod last_copy;
 pub(crate) mod local_state;
 pub(crate) mod member;
 pub(crate) mod migration;

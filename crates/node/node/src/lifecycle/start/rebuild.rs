@@ -1,11 +1,13 @@
 //! Rebuild: replaces a quarantined node's data by its peers'.
 //!
 //! The node authenticates with its old certificate and gets a new id. Once it has caught up, one change of the membership replaces
-//! the old id by the new one. The old database is removed only after the new identity is on disk. A rebuild that a crash interrupts
+//! the old id by the new one. The old database is removed only after [`last_copy`] has released it, and the new identity is on disk.
+//! A rebuild that a crash interrupts
 //! continues at the next start, or can be retried: the node keeps the key that it asked with, and the same key gets the same id.
 
 use crate::base::messages::v1::{AdmitResponse, ReadmitRequest};
 use crate::lifecycle::start::join::own_key;
+use crate::lifecycle::start::last_copy::{self, KeptFile};
 use crate::lifecycle::start::local_state::LocalState;
 use crate::lifecycle::start::succession;
 use crate::{Config, DataDirectory, NodeError};
@@ -16,8 +18,8 @@ use node_keys::disk_keys::{self, WrappedDiskKeys};
 use node_keys::identity::{Identity, wrap_key};
 use node_keys::keyring::{Keyring, needed_to_join};
 use node_keys::peer_tls;
-use node_keys::seal::{self, GivenShares, NextRootKey};
-use node_peers::dial::dial;
+use node_keys::seal::{self, FailingSeal, GivenShares, NextRootKey};
+use node_peers::dial::{Peer, dial};
 use node_peers::known_peers::KnownPeers;
 use node_peers::member_keys::MemberKeys;
 use node_state::succession::{keep_rejoin_file, successors};
@@ -26,18 +28,31 @@ use rustls::ClientConfig;
 use state_machine::{NodeId, feature_level};
 use std::sync::Arc;
 use tokio::time::{Instant, sleep};
-use tonic::Code;
+use tonic::{Code, Status};
 
-/// Prepares the disk: new identity, current keyring, empty database.
+/// A node with an empty database, and the file with what it had.
+pub(crate) struct Rebuilt {
+    pub(crate) state: LocalState,
+    pub(crate) kept: Option<KeptFile>,
+}
+
+/// The nodes that may admit this one, by address and name.
+pub(super) struct Peers {
+    pub(super) named: Vec<(String, String)>,
+    tls: Arc<ClientConfig>,
+}
+
+/// Prepares the disk: new identity, current keyring, empty database. For `accepts_loss`, see [`last_copy::keep`].
 ///
 /// # Errors
 /// When no peer admits the node, or the disk fails. The rebuild can then be retried.
 pub(crate) async fn rebuild(
     config: &Config,
     directory: &DataDirectory,
-    finding: Finding,
+    mut finding: Finding,
     shares: &GivenShares,
-) -> Result<LocalState, NodeError> {
+    accepts_loss: bool,
+) -> Result<Rebuilt, NodeError> {
     let mut old = Identity::read(&directory.identity())?.ok_or_else(identity_lost)?;
     let peers = KnownPeers::read(&directory.known_peers());
     if peers.peers.is_empty() {
@@ -50,16 +65,6 @@ pub(crate) async fn rebuild(
     let old_member_keys = MemberKeys::without_tables(old.cluster, &old.ca_certificate, peers.clone());
     let old_tls = peer_tls::member(&old, &old_keys, &old_member_keys)?.client;
 
-    let keys = own_key(&directory.joining_key(), &*seal)?;
-    let request = ReadmitRequest {
-        certificate_request: keys.certificate_request().map_err(NodeError::crypto("asking for a certificate"))?,
-        name: config.name.clone(),
-        zone: config.zone.clone(),
-        peer_address: config.peers_advertised(),
-        client_address: config.listen.clients.to_string(),
-        feature_level: feature_level::newest(),
-    };
-
     // After a promotion, the other peers would admit the node to the incarnation that has ended: ask only its successors.
     let ended = succession::pending(directory, &old)?.map(|(succession, _)| succession);
     let candidates = match &ended {
@@ -70,7 +75,28 @@ pub(crate) async fn rebuild(
         return Err(NodeError::NoSuccessor);
     }
 
-    let admitted = request_readmission(&candidates, &old_tls, &request).await?;
+    let peers = Peers { named: candidates, tls: old_tls };
+    let mut kept = None;
+    if !finding.may_delete_database {
+        kept = last_copy::keep(config, directory, shares, &peers, accepts_loss).await?;
+    }
+
+    let keys = own_key(&directory.joining_key(), &*seal)?;
+    let request = ReadmitRequest {
+        certificate_request: keys.certificate_request().map_err(NodeError::crypto("asking for a certificate"))?,
+        name: config.name.clone(),
+        zone: config.zone.clone(),
+        peer_address: config.peers_advertised(),
+        client_address: config.listen.clients.to_string(),
+        feature_level: feature_level::newest(),
+    };
+    let admitted = peers.retry(|| request_readmission(&peers, &request)).await?;
+
+    // The next steps replace the keyring, so a retry could not save the database as it was.
+    if !finding.may_delete_database {
+        finding.may_delete_database = true;
+        quarantine::write(directory.root(), &finding)?;
+    }
     if let Some(ended) = &ended {
         if !ended.promotion().speaks_for(&admitted.incarnation) {
             keep_rejoin_file(directory.root())?;
@@ -82,7 +108,7 @@ pub(crate) async fn rebuild(
 
     let keyring = Arc::new(Keyring::new(config, directory, old.cluster, old.dev, seal.clone())?);
     if admitted.needs_new_root_key {
-        let next = NextRootKey::generate(&seal, &config.seal, directory.root()).await?;
+        let next = NextRootKey::generate(&seal, &config.seal, directory.root(), FailingSeal::IsAnError).await?;
         next.install(&seal, &mut old, &keyring, directory.root())?;
     }
 
@@ -105,7 +131,7 @@ pub(crate) async fn rebuild(
     faults::point("node.rebuild.identified");
 
     tracing::warn!(old = %old.node, new = %identity.node, "rebuilding the node under a new id");
-    finish(config, directory, identity, seal, keyring)
+    Ok(Rebuilt { state: finish(config, directory, identity, seal, keyring)?, kept })
 }
 
 /// The last step, which is idempotent: creates the new identity's database and ends the quarantine.
@@ -149,6 +175,10 @@ pub(crate) async fn resume(
 /// Advice for an operator whose node is quarantined.
 pub(crate) const REBUILD: &str = "Rebuild the node from its peers: lockstep operator rebuild";
 
+/// Advice for an operator whose node gets no response from a majority.
+const NO_MAJORITY: &str = "A rebuild needs a majority of the other nodes. If that is lost, save this node's data: lockstep operator \
+     snapshot save FILE. Then see docs/lost-data.md";
+
 /// Advice for an operator whose node cannot be rebuilt.
 pub(crate) const REPLACE_INSTEAD: &str = "Stop the node, move its data aside as in the runbook, and start it. Then join with a \
      token that lockstep operator replace prints on another node. Delete nothing before: this may be the last copy";
@@ -157,37 +187,66 @@ fn identity_lost() -> NodeError {
     NodeError::Refused(format!("the node has lost its identity. {REPLACE_INSTEAD}"))
 }
 
-/// Asks the peers in turn until one admits the node, or one rejects it permanently.
-async fn request_readmission(
-    peers: &[(String, String)],
-    tls: &Arc<ClientConfig>,
-    request: &ReadmitRequest,
-) -> Result<AdmitResponse, NodeError> {
-    let deadline = Instant::now() + node_base::limits::ADMISSION_TIMEOUT;
-    loop {
-        let mut last_error = identity_lost();
-        for (address, name) in peers {
-            let admitted = match dial(address, name, tls.clone()).await {
-                Ok(mut client) => client.readmit(request.clone()).await,
-                Err(cause) => {
-                    last_error = cause;
-                    continue;
-                }
+impl Peers {
+    /// Repeats a call until it succeeds, a peer rejects this node, or the time is over. `call` fails with each peer's address and error.
+    pub(super) async fn retry<T, Call: Future<Output = Result<T, Vec<(String, Status)>>>>(
+        &self,
+        call: impl Fn() -> Call,
+    ) -> Result<T, NodeError> {
+        let deadline = Instant::now() + node_base::limits::ADMISSION_TIMEOUT;
+        loop {
+            let failures = match call().await {
+                Ok(response) => return Ok(response),
+                Err(failures) => failures,
             };
-            match admitted {
-                Ok(response) => return Ok(response.into_inner()),
-                Err(status) if status.code() == Code::PermissionDenied => {
-                    return Err(NodeError::peer(address, status.message()));
-                }
-                Err(status) => last_error = NodeError::peer(address, status.message()),
+            let with = |code| failures.iter().find(|(_, status)| status.code() == code);
+            if let Some((address, status)) = with(Code::PermissionDenied) {
+                return Err(NodeError::peer(address, status.message()));
             }
-        }
 
-        if Instant::now() >= deadline {
-            return Err(last_error);
+            // One peer may only lag behind this node's key.
+            let is_unknown = failures.iter().all(|(_, status)| status.code() == Code::Unauthenticated);
+            if is_unknown || Instant::now() >= deadline {
+                return Err(match (with(Code::Unauthenticated), failures.last()) {
+                    (Some((address, _)), _) => NodeError::peer(
+                        address,
+                        format!("it does not accept the link key on this disk. {REPLACE_INSTEAD}"),
+                    ),
+                    (None, Some((address, status))) if status.code() == Code::Unavailable => {
+                        NodeError::peer(address, format!("{}. {NO_MAJORITY}", status.message()))
+                    }
+                    (None, Some((address, status))) => NodeError::peer(address, status.message()),
+                    (None, None) => identity_lost(),
+                });
+            }
+            sleep(node_base::limits::ADMISSION_RETRY).await;
         }
-        sleep(node_base::limits::ADMISSION_RETRY).await;
     }
+
+    /// Connects to one of them.
+    pub(super) async fn dial(&self, address: &str, name: &str) -> Result<Peer, Status> {
+        dial(address, name, self.tls.clone()).await.map_err(|cause| match cause {
+            NodeError::Peer { reason, .. } => Status::unavailable(reason),
+            cause => Status::unavailable(cause.to_string()),
+        })
+    }
+}
+
+/// Asks the peers in turn until one admits the node, or one rejects it permanently.
+async fn request_readmission(peers: &Peers, request: &ReadmitRequest) -> Result<AdmitResponse, Vec<(String, Status)>> {
+    let mut failures = Vec::new();
+    for (address, name) in &peers.named {
+        let status = match async { peers.dial(address, name).await?.readmit(request.clone()).await }.await {
+            Ok(response) => return Ok(response.into_inner()),
+            Err(status) => status,
+        };
+        let is_final = status.code() == Code::PermissionDenied;
+        failures.push((address.clone(), status));
+        if is_final {
+            break;
+        }
+    }
+    Err(failures)
 }
 
 /// This node's identity with its new id and certificate, and the keyring that it must hold.

@@ -22,7 +22,7 @@ use node_keys::identity::{Identity, wrap_key};
 use node_keys::keyring::Keyring;
 use node_keys::seal::{self, FileOpener, OpenError};
 use raft::{ClusterId, EngineView, Incarnation, PeerName, SavedState};
-use recovery::snapshot_file::Reader;
+use recovery::snapshot_file::{BackupError, Reader};
 use state_machine::{Clock, NodeId, Replica as _, Timestamp, View};
 use std::io::{self, BufWriter, Read, Write};
 use std::sync::Arc;
@@ -47,7 +47,7 @@ pub(crate) struct Restored {
 }
 
 /// The operator's choices.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct RestoreOptions {
     /// Restores even if the saved cluster may still be running.
     pub(crate) force: bool,
@@ -55,6 +55,8 @@ pub(crate) struct RestoreOptions {
     pub(crate) keep_ca: bool,
     /// Makes a copy for a drill, beside the saved cluster.
     pub(crate) is_copy: bool,
+    /// Also restores a file that lacks unreadable parts of its database.
+    pub(crate) accept_damage: bool,
 }
 
 /// The contents of the file's header.
@@ -94,8 +96,11 @@ pub(crate) async fn restore(
     opener: &FileOpener<'_>,
     file: impl Read + Send + 'static,
 ) -> Result<Restored, NodeError> {
-    let RestoreOptions { force, keep_ca, is_copy } = options;
+    let RestoreOptions { force, keep_ca, is_copy, accept_damage } = options;
     let mut reader = blocking(move || Ok(Reader::begin(file)?)).await?;
+    if reader.head.unreadable_parts > 0 && !accept_damage {
+        return Err(BackupError::Incomplete(reader.head.unreadable_parts).into());
+    }
     let mut header = SnapshotHeader {
         head: std::mem::take(&mut reader.head),
         cluster: reader.cluster,

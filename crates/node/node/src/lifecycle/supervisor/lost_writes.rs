@@ -75,9 +75,10 @@ impl Supervisor {
         // The newest source of each incarnation decides, because it knows what was deleted and revoked.
         let mut merged: Vec<Position> = Vec::new();
         let mut unfinished: Vec<Position> = Vec::new();
-        for source in newest_first(member, &config, &opener, sources, &mut response).await {
-            let past = source.open(member, &config, &opener).await?;
-            let position = Position::of(&past);
+        let accepts_damage = request.accept_damage || is_dry_run;
+        for source in newest_first(member, &config, &opener, sources, accepts_damage, &mut response).await {
+            let past = source.open(member, &config, &opener, accepts_damage).await?;
+            let position = Position::of(&past, &member.node.local());
             let settlement = position.settlement(&member.node.local());
             let has_newer_source = merged.iter().any(|newer| newer.includes(&position));
             merged.push(position.clone());
@@ -129,8 +130,8 @@ impl Supervisor {
         let mut warnings = Vec::new();
         for source in sources {
             // An unreadable source is released too, but has no position to settle.
-            if let Ok(past) = source.open(member, &config, &opener).await {
-                let settlement = Position::of(&past).settlement(&member.node.local());
+            if let Ok(past) = source.open(member, &config, &opener, true).await {
+                let settlement = Position::of(&past, &member.node.local()).settlement(&member.node.local());
                 member.propose(settlement).await?;
             } else {
                 let name = source.to_report().name;
@@ -200,6 +201,7 @@ async fn newest_first(
     config: &Config,
     opener: &FileOpener<'_>,
     sources: Vec<Source>,
+    accepts_damage: bool,
     response: &mut LostWritesResponse,
 ) -> Vec<Source> {
     let mut readable: Vec<(Position, Source)> = Vec::new();
@@ -211,9 +213,9 @@ async fn newest_first(
         if readable.iter().any(|(_, read)| read.includes(&source)) {
             continue;
         }
-        match source.open(member, config, opener).await {
+        match source.open(member, config, opener, accepts_damage).await {
             Ok(past) => {
-                let position = Position::of(&past);
+                let position = Position::of(&past, &member.node.local());
                 let place = readable.iter().position(|(other, _)| position.is_merged_before(other));
                 readable.insert(place.unwrap_or(readable.len()), (position, source));
             }
@@ -240,10 +242,16 @@ impl Source {
         LostWritesSource { name, ..LostWritesSource::default() }
     }
 
-    async fn open(&self, member: &Member, config: &Config, opener: &FileOpener<'_>) -> Result<Arc<Past>, NodeError> {
+    async fn open(
+        &self,
+        member: &Member,
+        config: &Config,
+        opener: &FileOpener<'_>,
+        accepts_damage: bool,
+    ) -> Result<Arc<Past>, NodeError> {
         match self {
             Self::NodeFile(path) | Self::OperatorFile(path) => {
-                node_backup::open_file(member, config, opener, path).await
+                node_backup::open_file(member, config, opener, path, accepts_damage).await
             }
             Self::Backup(backup) => node_backup::open_backup(member, config, backup).await,
         }

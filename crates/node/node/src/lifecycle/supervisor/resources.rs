@@ -80,7 +80,8 @@ impl Supervisor {
             }
             node_backup::open_past(member, &config, request.at).await?
         } else {
-            node_backup::open_file(member, &config, &opener, request.file.as_ref()).await?
+            node_backup::open_file(member, &config, &opener, request.file.as_ref(), request.accept_damage || is_dry_run)
+                .await?
         };
 
         // A deleted value needs the newest level. The backup is chosen first, because a later one may lack that value.

@@ -3,10 +3,12 @@
 use super::{StartFailure, Supervisor};
 use crate::base::messages::v1::{RebuildResponse, Succession};
 use crate::lifecycle::start::local_state::LocalState;
-use crate::lifecycle::start::rebuild::{REBUILD, REPLACE_INSTEAD, rebuild, resume};
+use crate::lifecycle::start::rebuild::{REBUILD, REPLACE_INSTEAD, Rebuilt, rebuild, resume};
 use crate::lifecycle::start::{abandoned_rejoin, formats, member, migration, recovery, succession};
 use crate::state::clone_check;
+use crate::tasks::hosting::services;
 use crate::{DataDirectory, NodeError};
+use node_backup::snapshot_file::{Pieces, StoppedNode};
 use node_backup::supersession;
 use node_disk::quarantine::{self, Finding};
 use node_disk::space::Space;
@@ -192,12 +194,15 @@ impl Supervisor {
                 resume(config, directory, identity, shares).await
             }
             (_, _, Some((_, Next::Rejoin))) => {
-                match rebuild(config, directory, Finding::new(abandoned_rejoin::FINDING), shares).await {
+                // The node has saved its data before it recorded this step.
+                let mut finding = Finding::new(abandoned_rejoin::FINDING);
+                finding.may_delete_database = true;
+                match rebuild(config, directory, finding, shares, false).await {
                     // No promoted node responds. Start on the old data, so that an operator can save it or recover.
                     Err(NodeError::NoSuccessor) => {
                         abandoned_rejoin::open_previous(config, directory, identity, shares).await
                     }
-                    rebuilt => rebuilt,
+                    rebuilt => rebuilt.map(|rebuilt| rebuilt.state),
                 }
             }
             (Some(finding), ..) => Err(NodeError::Quarantine(finding.what)),
@@ -224,7 +229,7 @@ impl Supervisor {
     }
 
     /// Rebuilds this quarantined node from its peers.
-    pub(crate) async fn rebuild(&self) -> Result<RebuildResponse, NodeError> {
+    pub(crate) async fn rebuild(&self, accepts_loss: bool) -> Result<RebuildResponse, NodeError> {
         let busy = |_| NodeError::Refused("a rebuild is under way already".to_owned());
         let _starting = self.starting.try_lock().map_err(busy)?;
         let Some(StartFailure::Quarantined(finding, _)) = self.start_failure() else {
@@ -237,13 +242,28 @@ impl Supervisor {
 
         // Check that the ports are free, but close them again: the peers verify that this node does not run.
         drop(self.take_ports().await?);
-        let state = rebuild(&self.config(), &self.directory, finding, &self.shares).await?;
+        // An earlier attempt may have added to the finding.
+        let finding = quarantine::read(&self.directory)?.unwrap_or(finding);
+        let Rebuilt { state, kept } =
+            rebuild(&self.config(), &self.directory, finding, &self.shares, accepts_loss).await?;
 
         let ports = self.take_ports().await?;
         let node_id = state.identity.node.0;
         let member = member::start(&self.config(), state, ports.peers, self.clock.clone()).await?;
         self.set_start_failure(None);
         self.serve_member(member, ports.clients);
-        Ok(RebuildResponse { node_id, replaces: old.map_or(0, |old| old.node.0) })
+        let (kept_file, unreadable) =
+            kept.map(|kept| (kept.path.display().to_string(), kept.unreadable)).unwrap_or_default();
+        Ok(RebuildResponse { node_id, replaces: old.map_or(0, |old| old.node.0), kept_file, unreadable })
+    }
+
+    /// Starts to save the directory of a node that cannot start. `None` for any other node.
+    pub(crate) async fn save_without_start(&self) -> Result<Option<Pieces>, NodeError> {
+        if self.member().is_some() || self.start_failure().is_none() {
+            return Ok(None);
+        }
+        let _starting = self.starting.lock().await;
+        let stopped = StoppedNode::open(&self.config(), &self.directory, &self.shares, services::machine()).await?;
+        Ok(Some(stopped.into_pieces()))
     }
 }

@@ -144,8 +144,13 @@ impl AdminService for Admin {
         Ok(Response::new(migrated))
     }
 
-    async fn rebuild(&self, _request: Request<RebuildRequest>) -> Result<Response<RebuildResponse>, Status> {
-        respond(self.supervisor.rebuild().await)
+    async fn rebuild(&self, request: Request<RebuildRequest>) -> Result<Response<RebuildResponse>, Status> {
+        let (entry, RebuildRequest { accept_loss }) = Entry::split(request);
+        entry.set("acceptLoss", accept_loss);
+        match self.supervisor.rebuild(accept_loss).await {
+            Err(NodeError::Unconfirmed(reason)) => Err(Status::aborted(reason)),
+            rebuilt => respond(rebuilt),
+        }
     }
 
     async fn recover(&self, request: Request<RecoverRequest>) -> Result<Response<RecoverResponse>, Status> {
@@ -460,6 +465,9 @@ impl AdminService for Admin {
         &self,
         _request: Request<SaveSnapshotRequest>,
     ) -> Result<Response<Self::SaveSnapshotStream>, Status> {
+        if let Some(pieces) = self.supervisor.save_without_start().await.map_err(command_failed)? {
+            return Ok(Response::new(pieces));
+        }
         let pieces = snapshot_file::save(self.member()?.state.clone()).await.map_err(command_failed)?;
         Ok(Response::new(pieces))
     }
@@ -470,9 +478,9 @@ impl AdminService for Admin {
     ) -> Result<Response<RestoreSnapshotResponse>, Status> {
         let (entry, mut pieces) = Entry::split(request);
         // The first message has the options. The file follows in the others.
-        let RestoreSnapshotRequest { force, keep_ca, .. } = pieces.message().await?.unwrap_or_default();
-        entry.set("force", force).set("keepCa", keep_ca);
-        respond(self.supervisor.restore(RestoreOptions { force, keep_ca, is_copy: false }, pieces).await)
+        let RestoreSnapshotRequest { force, keep_ca, accept_damage, .. } = pieces.message().await?.unwrap_or_default();
+        entry.set("force", force).set("keepCa", keep_ca).set("acceptDamage", accept_damage);
+        respond(self.supervisor.restore(RestoreOptions { force, keep_ca, is_copy: false, accept_damage }, pieces).await)
     }
 
     async fn run_backup(&self, _request: Request<RunBackupRequest>) -> Result<Response<RunBackupResponse>, Status> {
@@ -496,7 +504,7 @@ impl AdminService for Admin {
     ) -> Result<Response<RestoreSnapshotResponse>, Status> {
         let (entry, RestoreBackupRequest { at, force, keep_ca }) = Entry::split(request);
         entry.set("at", or_default(at)).set("force", force).set("keepCa", keep_ca);
-        respond(self.supervisor.restore_backup(at, RestoreOptions { force, keep_ca, is_copy: false }).await)
+        respond(self.supervisor.restore_backup(at, RestoreOptions { force, keep_ca, ..Default::default() }).await)
     }
 
     async fn restore_resources(
@@ -534,9 +542,7 @@ impl AdminService for Admin {
     ) -> Result<Response<RestoreSnapshotResponse>, Status> {
         let (entry, RestoreBackupRequest { at, .. }) = Entry::split(request);
         entry.set("at", or_default(at));
-        respond(
-            self.supervisor.restore_backup(at, RestoreOptions { force: false, keep_ca: false, is_copy: true }).await,
-        )
+        respond(self.supervisor.restore_backup(at, RestoreOptions { is_copy: true, ..Default::default() }).await)
     }
 
     async fn connect_copy(

@@ -1,11 +1,12 @@
-//! Writes files of the data directory again that another program has deleted, while this process still has their content. The
-//! engine does so for the database. Without this, the loss would show only at the next start.
+//! Writes files of the data directory again that another program has deleted or that have decayed, while this process still has
+//! their content. The engine does so for the database. Without this, the loss would show only at the next start.
 
 use crate::base::limits;
 use crate::state::member::Member;
 use crate::{DataDirectory, NodeError, SealConfig};
 use node_base::pace;
 use node_base::problems::Problem;
+use node_keys::identity::Identity;
 use node_state::succession;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -22,6 +23,8 @@ pub(crate) async fn run(member: Arc<Member>) {
         contents: BTreeMap::new(),
         needs_restart: false,
         quiet_checks: 0,
+        checks: 0,
+        decayed: Vec::new(),
     };
     loop {
         let is_last = member.stop.is_cancelled();
@@ -47,6 +50,9 @@ struct Watch {
     needs_restart: bool,
     /// Consecutive checks that have found every file.
     quiet_checks: u32,
+    checks: u64,
+    /// The files of the database that have decayed, and that nothing can write again.
+    decayed: Vec<PathBuf>,
 }
 
 impl Watch {
@@ -59,7 +65,11 @@ impl Watch {
         }
 
         let problem = match restored {
-            Ok(_) => describe_note(&self.member.data_dir.join(NOTE)),
+            Ok(_) => self
+                .decayed
+                .first()
+                .map(|file| describe_decay(file))
+                .or_else(|| describe_note(&self.member.data_dir.join(NOTE))),
             Err(cause) => Some(format!(
                 "failed to check or restore the files of the data directory: {cause}. Before this node stops: lockstep operator \
                  snapshot save FILE"
@@ -77,6 +87,11 @@ impl Watch {
         let database = database?;
         deleted.extend(database.paths);
 
+        if self.checks.is_multiple_of(limits::FILE_CHECKS_PER_DECAY_CHECK) || self.member.stop.is_cancelled() {
+            self.decayed = self.member.engine.decayed_files()?;
+        }
+        self.checks += 1;
+
         let created_at_start = self.missing_files_of_start();
         self.needs_restart |= database.needs_reopen || !created_at_start.is_empty();
         deleted.extend(created_at_start);
@@ -85,7 +100,7 @@ impl Watch {
         deleted.extend(archive.restore_journal().map_err(NodeError::file("cannot write", archive.directory()))?);
 
         if let Some(first) = deleted.first() {
-            tracing::error!(files = ?deleted, restarts = self.needs_restart, "another program has deleted files of this node");
+            tracing::error!(files = ?deleted, restarts = self.needs_restart, "files of this node were deleted or damaged");
             DataDirectory::replace(&self.member.data_dir.join(NOTE), first.as_os_str().as_encoded_bytes())?;
         }
         Ok(deleted.len())
@@ -122,16 +137,18 @@ impl Watch {
         // A change of the node's key or of its seals writes these files under the same lock.
         let identity = member.own_identity.blocking_lock();
 
-        if !member.own_identity.path.exists() {
-            identity.write(&member.own_identity.path)?;
-            restored.push(member.own_identity.path.clone());
+        let path = &member.own_identity.path;
+        let is_whole = Identity::read(path).is_ok_and(|stored| stored.is_some());
+        if !is_whole || !DataDirectory::has_sum(path) {
+            identity.write(path)?;
+            restored.extend((!is_whole).then(|| path.clone()));
         }
         if member.keyring.held().is_none() {
             return Ok(restored);
         }
 
         let keyring = DataDirectory::keyring_in(&member.data_dir);
-        if !keyring.exists() {
+        if !member.keyring.is_file_whole() {
             member.keyring.rewrite()?;
             restored.push(keyring);
         }
@@ -168,13 +185,20 @@ impl Watch {
     }
 }
 
+fn describe_decay(file: &Path) -> String {
+    format!(
+        "{} is damaged, so this node cannot start again without a rebuild. Before it stops: lockstep operator snapshot save FILE",
+        file.display()
+    )
+}
+
 fn describe_note(note: &Path) -> Option<String> {
     let age = note.metadata().ok()?.modified().ok()?.elapsed().unwrap_or_default();
     let path_bytes = std::fs::read(note).ok().filter(|_| age < limits::DELETED_FILES_REPORTED)?;
     let file = String::from_utf8_lossy(&path_bytes);
     Some(format!(
-        "another program has deleted files of this node, such as {file}. The database and the keys are on disk again. Keep \
-         clean-up jobs out of the data directory, then remove {}",
+        "another program has deleted files of this node, or the disk has damaged them, such as {file}. The database and the keys are \
+         on disk again. Keep clean-up jobs out of the data directory and check the disk, then remove {}",
         note.display()
     ))
 }

@@ -34,6 +34,7 @@ pub(crate) fn check(member: &Member) {
     member.problems.set(Problem::ClusterCa, invalid);
 
     member.problems.set(Problem::LostWrites, lost_writes(member));
+    member.problems.set(Problem::Reverted, node_backup::revert::problem(member));
 }
 
 /// Describes a kept snapshot file, or else an inherited backup, that may have data which the cluster lacks.

@@ -7,7 +7,8 @@ use membership::rejoin::Rejoin;
 use node_backup::{snapshot_file, supersession};
 use node_records::records;
 use node_state::succession::{self, rejoin_file};
-use recovery::snapshot_file::Reader;
+use recovery::snapshot_file::{Reader, lineage};
+use state_machine::history::History;
 use state_machine::{Replica as _, cluster};
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
@@ -19,7 +20,11 @@ pub(super) async fn keep(member: &Arc<Member>) -> Result<PathBuf, NodeError> {
     // file, which may have a later state.
     let is_current = succession::incarnation(&member.node.local()).id == member.identity.incarnation.to_wire();
     let mut kept = succession::kept_files(&member.data_dir).into_iter();
-    let path = kept.find(|file| is_current && is_own(member, file));
+    // A rebuild may have kept another log of this incarnation.
+    let history = History::of(&member.node.local());
+    let has_parted =
+        |file: &Path| lineage(file).is_ok_and(|file| file.history.is_some_and(|kept| kept.parts_from(&history)));
+    let path = kept.find(|file| is_current && is_own(member, file) && !has_parted(file));
     let path = path.unwrap_or_else(|| succession::next_kept_file(&member.data_dir));
 
     snapshot_file::save_to(member.state.clone(), path.clone()).await?;

@@ -5,7 +5,9 @@
 
 use crate::NodeError;
 use crate::base::limits;
+use crate::base::messages::v1::PeerStatus;
 use crate::state::member::Member;
+use crate::tasks::cluster::membership::status;
 use crate::tasks::hosting::services::sealed;
 use crypto::record_epoch;
 use operation::SealedRecords;
@@ -58,8 +60,12 @@ async fn retire(member: &Arc<Member>, region: &Region) -> Result<(), NodeError> 
 
     // While the time is in doubt, the grace does not end.
     let now = member.settled_time();
-    let oldest_in_grace = oldest_to_keep(&keyring, now);
-    let next_oldest = membership::keyring::retire_before(&keyring, oldest_in_grace, urgent_shred_epoch);
+    let oldest_after =
+        |grace| membership::keyring::retire_before(&keyring, oldest_to_keep(&keyring, now, grace), urgent_shred_epoch);
+    // A node that is down may need its ticket, which is under a previous epoch. A shred run waits for that node anyway.
+    let keeps_tickets = oldest_after(limits::EPOCH_GRACE) != oldest_after(limits::TICKET_VALID)
+        && has_absent_node(member, keyring.version).await;
+    let next_oldest = oldest_after(if keeps_tickets { limits::TICKET_VALID } else { limits::EPOCH_GRACE });
     if let Some(oldest_epoch) = next_oldest {
         reject_undeclared_records(member, oldest_epoch).await?;
         let command = RetireEpochs { oldest_epoch };
@@ -73,14 +79,23 @@ async fn retire(member: &Arc<Member>, region: &Region) -> Result<(), NodeError> 
     if member.vault.oldest_epoch() < Some(next_oldest.unwrap_or(keyring.oldest_epoch)) {
         member.drop_retired_epochs().await?;
     }
+    if keeps_tickets {
+        sleep(limits::RETIREMENT_RETRY).await;
+    }
     Ok(())
+}
+
+/// True if a node does not respond, or lacks this version of the keyring.
+async fn has_absent_node(member: &Member, version: u64) -> bool {
+    let held = |peer: &PeerStatus| Some(peer.status.as_ref()?.membership.as_ref()?.keyring_held);
+    status::of_peers(member).await.iter().any(|peer| held(peer) < Some(version))
 }
 
 /// The oldest epoch to keep. Callers hold sealed session tokens and pagination tokens. So an epoch stays for a while after the next
 /// one, unless there are many.
-fn oldest_to_keep(keyring: &KeyringRecord, now: Timestamp) -> u32 {
+fn oldest_to_keep(keyring: &KeyringRecord, now: Timestamp, grace: Duration) -> u32 {
     let age = now.millis_since(Timestamp::from_millis(keyring.sealing_since));
-    if u128::from(age) >= limits::EPOCH_GRACE.as_millis() {
+    if u128::from(age) >= grace.as_millis() {
         return keyring.newest_epoch;
     }
     keyring.newest_epoch.saturating_sub(limits::EPOCHS_IN_GRACE - 1)
@@ -172,7 +187,7 @@ mod tests {
     fn the_longest_session_outlives_a_new_epoch() {
         let keyring = KeyringRecord { newest_epoch: 2, sealing_since: 7, ..KeyringRecord::default() };
         let session_ends = Timestamp::from_millis(7 + 129_600 * 1_000); // the maximum of GetSessionToken
-        assert!(oldest_to_keep(&keyring, session_ends) <= 1, "the token is sealed under epoch 1");
+        assert!(oldest_to_keep(&keyring, session_ends, limits::EPOCH_GRACE) <= 1, "the token is sealed under epoch 1");
     }
 
     #[test]
@@ -182,7 +197,11 @@ mod tests {
             [(1, 0, 0), (4, 0, 1), (5, 0, 2), (60, 0, 57), (5, grace - 1, 2), (5, grace, 5), (1, grace, 1)]
         {
             let keyring = KeyringRecord { newest_epoch, sealing_since: 7, ..KeyringRecord::default() };
-            assert_eq!(oldest_to_keep(&keyring, Timestamp::from_millis(7 + age)), expected, "{newest_epoch} at {age}");
+            assert_eq!(
+                oldest_to_keep(&keyring, Timestamp::from_millis(7 + age), limits::EPOCH_GRACE),
+                expected,
+                "{newest_epoch} at {age}"
+            );
         }
     }
 }

@@ -11,6 +11,7 @@ use crate::state::member::Member;
 use crypto::{Expected, KeyringStatus};
 use membership::keyring::{CommitError, Distribution};
 use node_keys::keyring;
+use node_keys::seal::FailingSeal;
 use node_peers::dial::dial;
 use node_records::{records, roles};
 use node_state::MemberState;
@@ -94,7 +95,7 @@ impl Member {
 
         // This node may not have applied its own announcement yet.
         drop(self.node.read().await.map_err(state_machine::ProposeError::from)?);
-        self.replace_root_key_if_due().await?;
+        self.replace_root_key_if_due(FailingSeal::IsAnError).await?;
         if !self.keyring.keep_next(next, || is_announced(&self.node, &status))? {
             return Ok(None);
         }
@@ -209,7 +210,7 @@ pub(crate) async fn take(member: &Member, from: &PeerName, next: KeyringStatus) 
 
     // A stored next version may have been committed by now. Adopt it before the new one takes its place.
     keyring.adopt(&committed)?;
-    member.replace_root_key_if_due().await?;
+    member.replace_root_key_if_due(FailingSeal::IsAnError).await?;
     let name = from.to_string();
     keyring.fetch_next(&announced, &peer.peer_address, &name, &member.client_tls(), || is_announced(node, &next)).await
 }

@@ -14,7 +14,7 @@ use crate::state::member::Member;
 use crate::tasks::cluster::membership::status;
 use futures::future::join_all;
 use node_base::problems::Problem;
-use node_keys::seal::NextRootKey;
+use node_keys::seal::{FailingSeal, NextRootKey};
 use node_records::{records, root_keys};
 use state_machine::Replica as _;
 use std::sync::Arc;
@@ -46,7 +46,7 @@ pub(crate) async fn run(member: Arc<Member>) {
 async fn step(member: &Member, renewed_for: &mut Option<u64>) -> Result<(), NodeError> {
     let node = member.identity.node;
     let Some(requested_at) = root_keys::request_for(&member.node.local(), node) else { return Ok(()) };
-    member.replace_root_key_if_due().await?;
+    member.replace_root_key_if_due(FailingSeal::IsAnError).await?;
 
     // The CA's key is sealed under the keyring.
     if !member.keyring.is_current(&member.node.local()) {
@@ -96,7 +96,7 @@ impl Member {
     /// `None` also for a node that is down, which the run waits for.
     async fn seal_failure_of(&self, node: &NodeRecord) -> Option<String> {
         if node.node_id == self.identity.node.0 {
-            return self.next_root_key().await.err().map(|cause| cause.to_string());
+            return self.next_root_key(FailingSeal::IsAnError).await.err().map(|cause| cause.to_string());
         }
         let mut peer = self.dial_node(node).await.ok()?;
         let status = peer.try_seals(TrySealsRequest {}).await.err()?;
@@ -108,24 +108,28 @@ impl Member {
     }
 
     /// Generates a root key under this node's seals. Changes nothing.
-    pub(crate) async fn next_root_key(&self) -> Result<NextRootKey, NodeError> {
-        NextRootKey::generate(&self.seal, &self.seals(), &self.data_dir).await
+    pub(crate) async fn next_root_key(&self, failing: FailingSeal) -> Result<NextRootKey, NodeError> {
+        NextRootKey::generate(&self.seal, &self.seals(), &self.data_dir, failing).await
     }
 
     /// Replaces the root key if this node's tables request it. Precedes every write of a new keyring version.
     ///
     /// # Errors
     /// When one of the seals does not work. Nothing has changed then. When the disk fails.
-    pub(crate) async fn replace_root_key_if_due(&self) -> Result<(), NodeError> {
+    pub(crate) async fn replace_root_key_if_due(&self, failing: FailingSeal) -> Result<(), NodeError> {
         let Some(requested_at) = self.due_root_key_request()? else { return Ok(()) };
 
         // Without the lock, because a seal may take seconds to fail.
-        let next = self.next_root_key().await;
+        let next = self.next_root_key(failing).await;
         let mut identity = self.own_identity.lock().await;
         if self.has_replaced_root_key(requested_at)? {
             return Ok(());
         }
-        self.problems.set(Problem::Seal, next.as_ref().err().map(describe_failure));
+        let problem = match &next {
+            Ok(next) => next.left_out.as_deref().map(describe_left_out),
+            Err(cause) => Some(describe_failure(cause)),
+        };
+        self.problems.set(Problem::Seal, problem);
         next?.install(&self.seal, &mut identity, &self.keyring, &self.data_dir)?;
 
         // The sync covers the tables, so the node knows the exposed epoch after any crash. Before it, a crash repeats the replacement.
@@ -191,6 +195,12 @@ pub(super) fn unreplaced(nodes: &[NodeRecord]) -> NodeError {
         "{} may still have the previous root key. `lockstep status` names a seal that fails. Repair it, or remove the node",
         names.join(", ")
     ))
+}
+
+fn describe_left_out(cause: &str) -> String {
+    format!(
+        "the node's new root key lacks {cause}. Repair that seal, and add it again by lockstep operator seal migrate"
+    )
 }
 
 fn describe_failure(cause: &NodeError) -> String {
