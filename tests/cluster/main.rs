@@ -26,6 +26,7 @@ mod followers;
 mod health;
 mod identities;
 mod keyring;
+mod last_copy;
 mod legacy;
 mod locked_memory;
 mod lost_response;

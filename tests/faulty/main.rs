@@ -12,5 +12,6 @@ mod planted;
 mod product;
 mod promotion;
 mod rejoin;
+mod reverts;
 mod stacks;
 mod upgrade;

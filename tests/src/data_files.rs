@@ -46,3 +46,28 @@ pub fn synced_entry(data: &Path) -> Result<u64> {
     let newest = SLOTS.into_iter().filter_map(|slot| Some((number(slot)?, number(slot + 8)?))).max();
     newest.and_then(|(_, next)| next.checked_sub(1)).context("a synced entry")
 }
+
+/// Every regular file below a directory, sorted.
+pub fn all_below(directory: &Path) -> Result<Vec<PathBuf>> {
+    let mut found = Vec::new();
+    for entry in std::fs::read_dir(directory)? {
+        let path = entry?.path();
+        if path.is_dir() {
+            found.extend(all_below(&path)?);
+        } else if path.is_file() {
+            found.push(path);
+        }
+    }
+    found.sort();
+    Ok(found)
+}
+
+/// Replaces the directory `to` by a copy of `from`, as an image of a disk does.
+pub fn copy_directory(from: &Path, to: &Path) -> Result<()> {
+    if to.exists() {
+        std::fs::remove_dir_all(to)?;
+    }
+    let status = std::process::Command::new("cp").arg("-a").arg(from).arg(to).status()?;
+    anyhow::ensure!(status.success(), "cp failed");
+    Ok(())
+}

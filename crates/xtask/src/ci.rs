@@ -19,11 +19,11 @@ use std::process::Command;
 use std::time::Duration;
 
 /// The tests of the second tier that guard against a stale read, a lost key and a way past a Deny: conformance with its sweeps,
-/// golden data, chaos, forks, and the simulation's seeds and deposed leader.
+/// golden data, chaos, forks, reverts, and the simulation's seeds and deposed leader.
 const REQUIRED: &str = "(binary_id(tests::conformance) & not test(/^programs::/)) \
     | (binary_id(tests::cluster) & test(/^(recorded|legacy)::/)) \
     | binary_id(tests::chaos) \
-    | (binary_id(tests::faulty) & test(/^forks::/)) \
+    | (binary_id(tests::faulty) & test(/^(forks|reverts)::/)) \
     | (binary_id(simulation::simulate) & test(/^(a_seed|stale_reads)_/))";
 
 /// Runs the command.

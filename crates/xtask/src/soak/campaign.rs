@@ -145,7 +145,13 @@ impl Campaign {
             Self::Forks => {
                 let seed = round * FORK_SEEDS_PER_ROUND + item.parse::<u64>()?;
                 let mut test = Build::Test.cargo("test")?;
-                test.args(["--test=faulty", "--", "--exact", "forks::keys_survive_any_seed"]);
+                test.args([
+                    "--test=faulty",
+                    "--",
+                    "--exact",
+                    "forks::keys_survive_any_seed",
+                    "reverts::keys_survive_any_seed",
+                ]);
                 run(test.envs(build.variables()?).env("LOCKSTEP_TEST_SEED", seed.to_string()))
             }
             Self::Generated => generated::run_test(item, round),
