@@ -9,6 +9,8 @@ use tests::{Cluster, until};
 const TIMEOUT: Duration = Duration::from_secs(120);
 /// How long the operator looks at a state before acting on it. A node needs a moment to find a revert.
 const PATIENCE: Duration = Duration::from_secs(3);
+/// The same for a node that does not serve and advises nothing. It may still wait for its peers.
+const PATIENCE_WITHOUT_ADVICE: Duration = Duration::from_secs(10);
 
 /// Starts a node whose process has ended, as systemd would.
 pub(super) fn keep_running(cluster: &mut Cluster, node: usize) {
@@ -69,9 +71,10 @@ fn settled_reasons(cluster: &mut Cluster) -> Vec<Option<String>> {
         let reasons: Vec<_> = (0..NODES).map(|node| reason(cluster, node)).collect();
         let kinds: Vec<_> =
             reasons.iter().map(|reason| reason.as_ref().map(|reason| reason.contains("lockstep operator"))).collect();
+        let patience = if kinds.contains(&Some(false)) { PATIENCE_WITHOUT_ADVICE } else { PATIENCE };
         if kinds != previous.0 {
             previous = (kinds, Instant::now());
-        } else if previous.1.elapsed() > PATIENCE {
+        } else if previous.1.elapsed() > patience {
             return reasons;
         }
         std::thread::sleep(Duration::from_millis(200));

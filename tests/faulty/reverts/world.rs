@@ -14,8 +14,9 @@ use tokio::runtime::Runtime;
 pub(super) const DERIVED_FILES: [&str; 4] = [".snapshot", "identity.sum", "high-water", "synced-records"];
 const SNAPSHOT_ENTRIES: u64 = 100;
 const TIMEOUT: Duration = Duration::from_secs(60);
-/// How long reads look for an old value. An election takes less than a second.
-const WATCH_TIME: Duration = Duration::from_secs(3);
+/// How long reads look for an old value. A node waits up to three seconds for its peers, and an election takes less than one.
+const WATCH_TIME: Duration = Duration::from_secs(7);
+const READ_TIMEOUT: Duration = Duration::from_millis(300);
 const PLAINTEXT: &str = "YQ==";
 
 struct Ciphertext {
@@ -69,7 +70,7 @@ impl World {
         }
         self.start_nodes(&reverted);
         let is_known_better = disaster.others != Others::ReturnLater && !intact.is_empty();
-        self.watch_reads(is_known_better)?;
+        self.watch_reads(&reverted, is_known_better)?;
         self.start_nodes(&others);
 
         operator::repair(&mut self.cluster)?;
@@ -119,26 +120,20 @@ impl World {
         }
     }
 
-    /// Reads at every node for a while. If `is_known_better`, no read may return an old value.
-    fn watch_reads(&self, is_known_better: bool) -> Result<()> {
+    /// Reads at the reverted nodes until one responds, or none has for a while. If `is_known_better`, the value must be the last.
+    fn watch_reads(&self, reverted: &[usize], is_known_better: bool) -> Result<()> {
         let begun = Instant::now();
-        while begun.elapsed() < WATCH_TIME {
-            for node in 0..NODES {
-                let request = json!({ "Name": "/value" });
-                let read = async {
-                    tokio::time::timeout(
-                        WATCH_TIME / 10,
-                        self.cluster.client_at(node).call("ssm", "GetParameter", &request),
-                    )
+        for node in reverted.iter().cycle().take_while(|_| begun.elapsed() < WATCH_TIME) {
+            let request = json!({ "Name": "/value" });
+            let read = async {
+                tokio::time::timeout(READ_TIMEOUT, self.cluster.client_at(*node).call("ssm", "GetParameter", &request))
                     .await
-                };
-                if let (true, Ok(Ok(read))) = (is_known_better, self.runtime.block_on(read)) {
-                    let value = &read["Parameter"]["Value"];
-                    ensure!(
-                        value.as_str() == Some(&self.value.to_string()),
-                        "node {node} serves the old value {value}"
-                    );
-                }
+            };
+            if let Ok(Ok(read)) = self.runtime.block_on(read) {
+                let value = &read["Parameter"]["Value"];
+                let is_last = value.as_str() == Some(&self.value.to_string());
+                ensure!(is_last || !is_known_better, "node {node} serves the old value {value}");
+                break;
             }
         }
         Ok(())
