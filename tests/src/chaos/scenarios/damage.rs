@@ -1,7 +1,7 @@
 //! Chaos scenarios F17, F19 and F20: the disk of a stopped node is damaged, wiped or rolled back. The node must report
 //! it, must neither vote nor serve, and is repaired by one command.
 
-use crate::chaos::{ChaosRun, Scenario, Setup};
+use crate::chaos::{ChaosRun, Scenario};
 use crate::data_files::{flip, largest, newest};
 use crate::until;
 use anyhow::{Result, bail, ensure};
