@@ -31,6 +31,8 @@ enum Others {
     HaveRestarted,
     /// They start after the reverted ones have had time to serve.
     ReturnLater,
+    /// They are paused until the reverted ones have had time to serve.
+    Hang,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -66,11 +68,12 @@ fn disasters(seed: u64) -> impl Iterator<Item = Disaster> {
     let mut rng = StdRng::seed_from_u64(seed);
     std::iter::repeat_with(move || {
         let work = [Work::CreateKey, Work::CreateKey, Work::BackUp, Work::Shred, Work::Restart];
+        let others = [Others::KeepRunning, Others::HaveRestarted, Others::ReturnLater, Others::Hang];
         let harm = [Harm::Flip, Harm::Empty, Harm::Delete][rng.random_range(0..3)];
         Disaster {
             after_images: (0..3).map(|_| work[rng.random_range(0..work.len())]).collect(),
             reverted: rng.random(),
-            others: [Others::KeepRunning, Others::HaveRestarted, Others::ReturnLater][rng.random_range(0..3)],
+            others: others[rng.random_range(0..others.len())],
             damage: match rng.random_range(0..4) {
                 0 => Damage::Derived(rng.random_range(0..world::DERIVED_FILES.len()), harm),
                 1 => Damage::AnyFile { node: rng.random_range(0..NODES), selector: rng.random(), harm },
@@ -107,6 +110,11 @@ fn later_backups_survive_the_revert_of_all_nodes() -> Result<()> {
 #[test]
 fn the_last_copy_survives_the_revert_of_a_majority() -> Result<()> {
     run_first(ORDINARY, 2, Others::ReturnLater, Damage::None)
+}
+
+#[test]
+fn a_node_that_hung_during_a_revert_takes_no_entries_of_the_other_log() -> Result<()> {
+    World::start()?.hang_during_a_revert_to_the_same_term()
 }
 
 #[test]

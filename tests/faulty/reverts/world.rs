@@ -2,6 +2,7 @@
 
 use super::{Damage, Disaster, Harm, NODES, Others, Work, operator};
 use anyhow::{Context as _, Result, ensure};
+use rustix::process::Signal;
 use serde_json::{Value, json};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -32,13 +33,15 @@ pub(super) struct World {
     ciphertexts: Vec<Ciphertext>,
     /// The last value of the parameter.
     value: u64,
+    paused: Vec<usize>,
 }
 
 impl World {
     pub(super) fn start() -> Result<Self> {
         let options = Options { backups: true, seal: Some([7; 32]), ..Options::default() };
         let cluster = Cluster::start_with(Options { snapshot_entries: Some(SNAPSHOT_ENTRIES), ..options })?;
-        let mut world = Self { cluster, runtime: Runtime::new()?, ciphertexts: Vec::new(), value: 0 };
+        let mut world =
+            Self { cluster, runtime: Runtime::new()?, ciphertexts: Vec::new(), value: 0, paused: Vec::new() };
         for _ in 0..SNAPSHOT_ENTRIES {
             world.overwrite()?;
         }
@@ -60,7 +63,8 @@ impl World {
             self.ciphertexts.retain(|ciphertext| ciphertext.is_in_images || ciphertext.is_backed_up);
         }
 
-        if disaster.others != Others::ReturnLater {
+        let are_others_away = matches!(disaster.others, Others::ReturnLater | Others::Hang);
+        if !are_others_away {
             self.start_nodes(&others);
             for node in &intact {
                 until("its peers' port is open", TIMEOUT, || {
@@ -69,10 +73,58 @@ impl World {
             }
         }
         self.start_nodes(&reverted);
-        let is_known_better = disaster.others != Others::ReturnLater && !intact.is_empty();
+        let is_known_better = !are_others_away && !intact.is_empty();
         self.watch_reads(&reverted, is_known_better)?;
+        for node in std::mem::take(&mut self.paused) {
+            self.cluster.signal(node, Signal::CONT)?;
+        }
         self.start_nodes(&others);
+        self.repair()
+    }
 
+    /// One node leads the term after the images twice, and writes more in it the second time. So Raft sees only one log.
+    pub(super) fn hang_during_a_revert_to_the_same_term(&mut self) -> Result<()> {
+        const ELECTIONS_MAX: usize = 6;
+        self.take_images()?;
+        self.work(&[Work::CreateKey])?;
+        let leader = self.cluster.wait_leader()?;
+        let lost = self.cluster.status(leader)?;
+
+        // The calls go to the node 0.
+        let hung = if leader == 2 { 1 } else { 2 };
+        let has_applied = || self.cluster.status(hung).ok().filter(|now| now.applied >= lost.applied);
+        until("the key has arrived", TIMEOUT, has_applied)?;
+        self.cluster.signal(hung, Signal::STOP)?;
+
+        // What follows must hold after any election, but only the same one gives the same log ids.
+        let reverted = [0, NODES - hung];
+        for _ in 0..ELECTIONS_MAX {
+            for node in reverted {
+                self.cluster.kill(node)?;
+                copy_directory(&self.image(node), self.data(node))?;
+            }
+            reverted.into_iter().try_for_each(|node| self.cluster.run(node))?;
+            until("a leader", TIMEOUT, || self.overwrite().ok())?;
+            let status = self.cluster.document(leader)?;
+            if status["role"] == "leader" && status["term"] == lost.term {
+                break;
+            }
+        }
+        while self.cluster.status(0)?.applied <= lost.applied + 10 {
+            self.overwrite()?;
+        }
+
+        self.cluster.signal(hung, Signal::CONT)?;
+        let is_quarantined = || {
+            operator::keep_running(&mut self.cluster, hung);
+            self.cluster.document(hung).ok()?["reason"].as_str()?.contains("have gone on without").then_some(())
+        };
+        until("the node that hung is quarantined", TIMEOUT, is_quarantined)?;
+        self.repair()
+    }
+
+    /// Follows the advice, and checks the keys.
+    fn repair(&mut self) -> Result<()> {
         operator::repair(&mut self.cluster)?;
         for Ciphertext { blob, .. } in &self.ciphertexts {
             let decrypted = self.call("kms", "Decrypt", json!({ "CiphertextBlob": blob })).context("a key is lost")?;
@@ -94,8 +146,12 @@ impl World {
         }
 
         for node in 0..NODES {
-            if disaster.reverted[node] || disaster.others != Others::KeepRunning || is_damaged(node) {
+            let keeps_process = matches!(disaster.others, Others::KeepRunning | Others::Hang);
+            if disaster.reverted[node] || !keeps_process || is_damaged(node) {
                 self.cluster.kill(node)?;
+            } else if disaster.others == Others::Hang {
+                self.cluster.signal(node, Signal::STOP)?;
+                self.paused.push(node);
             }
         }
         for node in (0..NODES).filter(|node| disaster.reverted[*node]) {

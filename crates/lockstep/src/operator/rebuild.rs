@@ -26,8 +26,9 @@ pub(super) async fn run(node: &mut AdminClient, yes: bool) -> Result<Reply> {
     let mut lines = vec![format!("The node is being rebuilt as node {node_id}. It votes once it has caught up.")];
     let kept_file = Some(kept_file).filter(|file| !file.is_empty());
     if let Some(file) = &kept_file {
+        let option = if unreadable.is_empty() { "" } else { " --accept-damage" };
         lines.push(format!(
-            "The cluster may lack writes that this node had, so they are in {file}. Next: lockstep operator lost-writes merge"
+            "The cluster may lack writes that this node had, so they are in {file}. Next: lockstep operator lost-writes merge{option}"
         ));
     }
     lines.extend(describe_unreadable(&unreadable));

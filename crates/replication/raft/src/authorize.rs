@@ -12,6 +12,8 @@ pub(crate) enum CallKind {
     Consensus,
     /// Proposals and read indexes. Open to known members only.
     Service,
+    /// The rollback check. Open to the callers of `Consensus`, before they are checked.
+    Recall,
 }
 
 /// Why the call of a peer with a valid certificate is rejected.
@@ -60,7 +62,13 @@ impl Node {
                 return Err(Status::unauthenticated("this call needs a member's certificate"));
             }
         };
-        checked.map_err(|rejection| report_rejection(rejection, status, header))
+        let from = checked.map_err(|rejection| report_rejection(rejection, status, header))?;
+
+        let is_unchecked = || header.is_some_and(|header| header.is_unchecked);
+        if call != CallKind::Recall && (self.connections.unchecked.holds_back_call_of(from.0) || is_unchecked()) {
+            return Err(Status::unavailable("the two nodes have not compared their histories yet"));
+        }
+        Ok(from)
     }
 
     /// Compares the header with the `name` in the caller's certificate, with this node, and with the membership.
@@ -102,7 +110,7 @@ impl Node {
         let current_id_max = now.members.keys().next_back().copied().unwrap_or(0);
         let applied_id_max = self.consensus.progress().borrow().node_id_max;
         let is_new_node = from.0 > current_id_max.max(applied_id_max);
-        call == CallKind::Consensus && (now.members.is_empty() || is_new_node)
+        call != CallKind::Service && (now.members.is_empty() || is_new_node)
     }
 }
 

@@ -1,7 +1,7 @@
 //! Connections to peers. They open on first use, stay open, and reopen after a pause when they break.
 
 use crate::clocks::Clocks;
-use crate::consensus::{CommitNotices, DiskHistory, Exposed, LateAcks, Watchers};
+use crate::consensus::{CommitNotices, DiskHistory, Exposed, LateAcks, UncheckedPeers, Watchers};
 use crate::disk_space::DiskSpaces;
 use crate::exchange::Streams;
 use crate::learners::CutOff;
@@ -58,6 +58,7 @@ pub(crate) struct PeerConnections {
     pub(crate) clocks: Arc<Clocks>,
     /// The known states of the peers' disks.
     pub(crate) disk_history: Arc<DiskHistory>,
+    pub(crate) unchecked: UncheckedPeers,
     /// Free disk space of this node and its peers.
     pub(crate) disk_spaces: Arc<DiskSpaces>,
     /// What this node has let others see of its log.
@@ -91,6 +92,7 @@ impl PeerConnections {
             transport,
             clocks,
             disk_history: Arc::default(),
+            unchecked: UncheckedPeers::default(),
             disk_spaces: Arc::default(),
             exposed: Arc::default(),
             commit_notices: CommitNotices::default(),
@@ -113,6 +115,7 @@ impl PeerConnections {
             to,
             clock: self.clocks.now_millis(),
             incarnation: self.incarnation.to_wire(),
+            is_unchecked: self.unchecked.holds_back(to),
         }
     }
 

@@ -201,7 +201,7 @@ impl RaftPeer for PeerService {
         if let Some(CallerStatus::RetiredKey(_)) = request.extensions().get().map(Caller::status) {
             return Ok(Response::new(wire::RecallResponse { is_key_retired: true, ..Default::default() }));
         }
-        let (node, from, _) = self.authorize(request, |r| r.header.as_ref(), CallKind::Consensus)?;
-        node.consensus.recall(from.0).map(Response::new)
+        let (node, from, request) = self.authorize(request, |r| r.header.as_ref(), CallKind::Recall)?;
+        node.consensus.recall(from.0, request).map(Response::new)
     }
 }

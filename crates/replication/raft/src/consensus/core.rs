@@ -226,15 +226,14 @@ async fn finish_rollback_check(
     stopping: CancellationToken,
 ) {
     let is_member = |peer: &Member| observed.borrow().members.contains_key(&peer.node_id);
-    let check = rollback_check::retry_until_all_respond(&connections, silent, is_member, &log);
+    let is_leading = || observed.borrow().role == Role::Leader;
+    let check = rollback_check::retry_until_all_respond(&connections, silent, is_member, is_leading, &log);
     let result = tokio::select! {
         result = check => result,
         () = stopping.cancelled() => return,
     };
-    match result {
-        Ok(()) => {}
-        Err(CheckError::Distrusted(cause)) => log.fatal.distrust(cause),
-        Err(CheckError::Disk(error)) => drop(log.fatal.disk(&error)),
+    if let Err(failure) = result {
+        failure.report(&log);
     }
 }
 

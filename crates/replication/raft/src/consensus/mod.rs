@@ -29,6 +29,7 @@ mod snapshot_pace;
 mod snapshot_receiver;
 mod snapshot_sender;
 mod types;
+mod unchecked_peers;
 mod view_requests;
 
 pub(crate) use applied_state::Progress;
@@ -42,3 +43,4 @@ pub(crate) use read_index::NotLeading;
 pub use recovery::{LogEnd, commands_after, continue_alone, log_end, read_entry};
 pub use saved_state::SavedState;
 pub(crate) use snapshot_receiver::Reception;
+pub(crate) use unchecked_peers::UncheckedPeers;

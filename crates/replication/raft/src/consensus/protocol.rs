@@ -3,9 +3,10 @@
 use super::codec::{self, Undecodable};
 use super::core::Consensus;
 use super::log::Log;
+use super::rollback_check;
 use super::types::{Entry, LogId, Payload, Types};
 use crate::connections::PeerConnections;
-use crate::{DiskSpace, wire};
+use crate::{DiskSpace, Role, wire};
 use futures::{Stream, StreamExt as _};
 use openraft::raft::{AppendEntriesRequest, TransferLeaderError, TransferLeaderRequest, VoteRequest};
 use prost::Message as _;
@@ -116,7 +117,14 @@ impl Consensus {
     }
 
     /// Responds to the rollback check of `peer`.
-    pub(crate) fn recall(&self, peer: u64) -> Result<wire::RecallResponse, Status> {
+    pub(crate) fn recall(&self, peer: u64, request: wire::RecallRequest) -> Result<wire::RecallResponse, Status> {
+        let theirs = rollback_check::Knowledge::of_request(request)?;
+        let is_leading = self.observed().borrow().role == Role::Leader;
+        if let Err(failure) = rollback_check::judge(&self.connections, &self.log, peer, theirs, is_leading) {
+            failure.report(&self.log);
+            return Err(stopped("this node does not trust its disk"));
+        }
+
         let seen = self.connections.disk_history.of(peer);
         let (applied, history) = self.log.applied().map_err(|error| stopped(self.fatal.disk(&error)))?;
         Ok(wire::RecallResponse {

@@ -10,7 +10,8 @@
 //! | has gone on from an earlier state of this node's tables | the other disks were rolled back, and this one has lost writes |
 //! | has applied more of the same log | no node without those entries may lead |
 //!
-//! Only the first is kept in memory. A rollback of a majority goes unnoticed while no other node runs.
+//! Only the first is kept in memory. A rollback of a majority goes unnoticed while no other node responds.
+//! The asked peer compares the histories, too. Until then, the two [do not talk](super::unchecked_peers).
 
 use super::codec::{self, Undecodable};
 use super::disk_history::{RolledBack, Seen};
@@ -21,7 +22,9 @@ use crate::limits::{
     ROLLBACK_CHECK_CALL_TIME_MAX, ROLLBACK_CHECK_INTERVAL, ROLLBACK_CHECK_RETRY_PAUSE, ROLLBACK_CHECK_TIME_MAX,
 };
 use crate::{Member, wire};
-use futures::future::join_all;
+use futures::StreamExt as _;
+use futures::stream::FuturesUnordered;
+use prost::Message as _;
 use state_machine::history::History;
 use std::io;
 use std::time::Duration;
@@ -47,13 +50,31 @@ pub(super) enum CheckError {
     Disk(StoreError),
 }
 
+impl CheckError {
+    /// Ends a node that runs.
+    pub(super) fn report(self, log: &Log) {
+        match self {
+            Self::Distrusted(cause) => log.fatal.distrust(cause),
+            Self::Disk(error) => drop(log.fatal.disk(&error)),
+        }
+    }
+}
+
 /// What a peer knows.
 #[derive(Default)]
-struct Knowledge {
+pub(super) struct Knowledge {
     seen: Seen,
     is_key_retired: bool,
     applied: Option<LogId>,
     history: Option<History>,
+}
+
+impl Knowledge {
+    /// A peer that asks tells its own state, too.
+    pub(super) fn of_request(request: wire::RecallRequest) -> Result<Self, Undecodable> {
+        let applied = codec::read_log_id_option(request.applied)?;
+        Ok(Self { applied, history: codec::read_history(request.history)?, ..Self::default() })
+    }
 }
 
 /// The response of a peer.
@@ -65,83 +86,104 @@ enum Response {
     Absent,
 }
 
-/// Asks all `peers` before this node starts. Returns the silent peers.
+/// Asks all `peers` before this node starts. Returns those that it has to ask again.
 pub(super) async fn check_before_start(
     connections: &PeerConnections,
     peers: Vec<Member>,
     log: &Log,
 ) -> Result<Vec<Member>, CheckError> {
-    ask(connections, peers, ROLLBACK_CHECK_TIME_MAX, log).await
+    peers.iter().for_each(|peer| connections.unchecked.note_silence(peer.node_id));
+    ask(connections, peers, ROLLBACK_CHECK_TIME_MAX, || false, log).await
 }
 
-/// Asks all `peers` at once. Returns those that did not respond in time.
+/// Asks all `peers` at once. Returns those that did not respond in time, and those whose history does not fit.
 async fn ask(
     connections: &PeerConnections,
     peers: Vec<Member>,
     retry_time_max: Duration,
+    is_leading: impl Fn() -> bool,
     log: &Log,
 ) -> Result<Vec<Member>, CheckError> {
-    let responses = join_all(peers.iter().map(|peer| ask_with_retries(connections, peer, retry_time_max))).await;
-    // The disk is read after the responses, so that it covers everything this node has reported meanwhile.
-    let found = log.seen().map_err(CheckError::Disk)?;
+    let (applied, history) = log.applied().map_err(CheckError::Disk)?;
+    let request = wire::RecallRequest {
+        header: None,
+        applied: applied.as_ref().map(codec::log_id),
+        history: Some(history.encode_to_vec()),
+    };
 
-    let mut silent = Vec::new();
-    for (peer, response) in peers.into_iter().zip(responses) {
-        let Some(knowledge) = response else {
-            silent.push(peer);
-            continue;
+    let request = &request;
+    let ask_peer = |peer| async move { (ask_with_retries(connections, &peer, request, retry_time_max).await, peer) };
+    let mut responses: FuturesUnordered<_> = peers.into_iter().map(ask_peer).collect();
+    let mut remaining = Vec::new();
+    while let Some((response, peer)) = responses.next().await {
+        let fits = match response {
+            Some(knowledge) => judge(connections, log, peer.node_id, knowledge, is_leading())?,
+            None => false,
         };
-        let (_, own) = log.applied().map_err(CheckError::Disk)?;
-        judge(connections, peer.node_id, knowledge, found, &own).map_err(CheckError::Distrusted)?;
+        remaining.extend((!fits).then_some(peer));
     }
-    Ok(silent)
+    Ok(remaining)
 }
 
-/// Compares what a peer knows with the log and the history on this disk.
-fn judge(
+/// Compares what a peer knows with this disk. Returns true if the two may talk. If not, the peer finds its own disk abandoned.
+pub(super) fn judge(
     connections: &PeerConnections,
+    log: &Log,
     peer: u64,
     Knowledge { seen, is_key_retired, applied, history }: Knowledge,
-    found: Seen,
-    own: &History,
-) -> Result<(), Distrust> {
+    is_leading: bool,
+) -> Result<bool, CheckError> {
+    // The disk is read after the response, so that it covers everything this node has reported meanwhile.
+    let found = log.seen().map_err(CheckError::Disk)?;
     if !found.covers(&seen) {
-        return Err(Distrust::RolledBack(RolledBack { peer, seen, found }));
+        return Err(CheckError::Distrusted(Distrust::RolledBack(RolledBack { peer, seen, found })));
     }
     // A node stores its next key before the cluster retires the previous one.
     if is_key_retired && !connections.transport.has_renewed_key() {
-        return Err(Distrust::RetiredKey { peer });
+        return Err(CheckError::Distrusted(Distrust::RetiredKey { peer }));
     }
 
-    let Some(theirs) = history else { return Ok(()) };
-    if own.is_abandoned_by(&theirs) {
-        return Err(Distrust::Abandoned);
+    let (_, own) = log.applied().map_err(CheckError::Disk)?;
+    if history.as_ref().is_some_and(|theirs| own.is_abandoned_by(theirs)) {
+        return Err(CheckError::Distrusted(Distrust::Abandoned));
     }
-    if !theirs.parts_from(own) {
+    let have_parted = history.is_some_and(|theirs| theirs.parts_from(&own));
+    if !have_parted {
         connections.disk_history.record_committed(applied);
     }
-    Ok(())
+
+    // A leader has all that was applied up to its term, unless it was reverted. Its next command would then part the two.
+    let will_part = is_leading && applied > found.held && applied.is_some_and(|id| id.leader_id.term <= found.term);
+    let fits = !have_parted && !will_part;
+    connections.unchecked.note_comparison(peer, fits);
+    Ok(fits)
 }
 
-/// Asks the silent peers until each has responded or left the membership.
+/// Asks these peers until each fits or has left the membership.
 pub(super) async fn retry_until_all_respond(
     connections: &PeerConnections,
     mut peers: Vec<Member>,
     is_member: impl Fn(&Member) -> bool,
+    is_leading: impl Fn() -> bool,
     log: &Log,
 ) -> Result<(), CheckError> {
     while !peers.is_empty() {
-        sleep(ROLLBACK_CHECK_INTERVAL).await;
+        let _ = timeout(ROLLBACK_CHECK_INTERVAL, connections.unchecked.has_called.notified()).await;
         peers.retain(&is_member);
-        peers = ask(connections, peers, Duration::ZERO, log).await?;
+        peers = ask(connections, peers, Duration::ZERO, &is_leading, log).await?;
     }
     Ok(())
 }
 
-async fn ask_with_retries(connections: &PeerConnections, peer: &Member, retry_time_max: Duration) -> Option<Knowledge> {
+async fn ask_with_retries(
+    connections: &PeerConnections,
+    peer: &Member,
+    request: &wire::RecallRequest,
+    retry_time_max: Duration,
+) -> Option<Knowledge> {
     let begun = Instant::now();
     loop {
-        match ask_one(connections, peer).await {
+        match ask_one(connections, peer, request).await {
             Response::Known(knowledge) => return Some(knowledge),
             Response::Late if begun.elapsed() < retry_time_max => sleep(ROLLBACK_CHECK_RETRY_PAUSE).await,
             Response::Late | Response::Absent => return None,
@@ -149,8 +191,8 @@ async fn ask_with_retries(connections: &PeerConnections, peer: &Member, retry_ti
     }
 }
 
-async fn ask_one(connections: &PeerConnections, peer: &Member) -> Response {
-    let request = wire::RecallRequest { header: Some(connections.header(peer.node_id)) };
+async fn ask_one(connections: &PeerConnections, peer: &Member, request: &wire::RecallRequest) -> Response {
+    let request = wire::RecallRequest { header: Some(connections.header(peer.node_id)), ..request.clone() };
     let mut client = connections.client(peer, ConnectionKind::Control);
     match timeout(ROLLBACK_CHECK_CALL_TIME_MAX, client.recall(request)).await {
         Ok(Ok(response)) => read_response(response.into_inner()).map_or(Response::Absent, Response::Known),

@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{self, Read as _};
+use std::num::NonZeroU64;
 use std::path::{Path, PathBuf};
 
 use super::held_file::if_found;
@@ -37,6 +38,7 @@ impl DecayCheck {
             let Some(now) = if_found(read_beginning(&path, u64::MAX))? else { continue };
 
             let before = self.0.get(&path).copied().unwrap_or(now);
+            drop_from_cache(&path, NonZeroU64::new(before.bytes));
             if if_found(read_beginning(&path, before.bytes))?.is_some_and(|again| again != before) {
                 decayed.push(path.clone());
                 seen.insert(path, before);
@@ -57,6 +59,15 @@ impl DecayCheck {
         }
         Ok(decayed)
     }
+}
+
+/// Makes the next read of a file's first `bytes` come from the disk, or of all for `None`. The page cache would hide their decay.
+pub fn drop_from_cache(path: &Path, bytes: Option<NonZeroU64>) {
+    // The read that follows reports a file that cannot be opened. Other systems lack the call.
+    #[cfg(target_os = "linux")]
+    let _ = File::open(path).map(|file| rustix::fs::fadvise(file, 0, bytes, rustix::fs::Advice::DontNeed));
+    #[cfg(not(target_os = "linux"))]
+    let _ = (path, bytes);
 }
 
 pub(super) fn is_write_ahead_log(path: &Path) -> bool {

@@ -40,6 +40,7 @@ mod tables;
 #[cfg(test)]
 mod tests;
 
+pub use decay::drop_from_cache;
 pub use encryption::DiskKeys;
 pub use engine::{LostEntries, RocksEngine};
 pub use options::RocksOptions;

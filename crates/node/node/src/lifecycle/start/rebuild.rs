@@ -56,7 +56,7 @@ pub(crate) async fn rebuild(
     let mut old = Identity::read(&directory.identity())?.ok_or_else(identity_lost)?;
     let peers = KnownPeers::read(&directory.known_peers());
     if peers.peers.is_empty() {
-        return Err(NodeError::Refused("this node knows no peer's address any longer. ".to_owned() + REPLACE_INSTEAD));
+        return Err(NodeError::Refused("this node knows no peer's address. ".to_owned() + REPLACE_INSTEAD));
     }
 
     // The node authenticates with its old key, and requests a certificate for a new one.
@@ -181,7 +181,12 @@ const NO_MAJORITY: &str = "A rebuild needs a majority of the other nodes. If tha
 
 /// Advice for an operator whose node cannot be rebuilt.
 pub(crate) const REPLACE_INSTEAD: &str = "Stop the node, move its data aside as in the runbook, and start it. Then join with a \
-     token that lockstep operator replace prints on another node. Delete nothing before: this may be the last copy";
+     token that lockstep operator replace prints on another node. Delete nothing before: this may be the last copy. If no other \
+     node serves, run lockstep operator snapshot save FILE instead, and restore that file";
+
+/// Advice for an operator whose node the cluster rejects. No peer then compares its data.
+const SAVE_FIRST: &str = "The cluster may lack writes of this node. Save them with lockstep operator snapshot save FILE, and merge \
+     that file as in docs/lost-data.md";
 
 fn identity_lost() -> NodeError {
     NodeError::Refused(format!("the node has lost its identity. {REPLACE_INSTEAD}"))
@@ -201,7 +206,7 @@ impl Peers {
             };
             let with = |code| failures.iter().find(|(_, status)| status.code() == code);
             if let Some((address, status)) = with(Code::PermissionDenied) {
-                return Err(NodeError::peer(address, status.message()));
+                return Err(NodeError::peer(address, format!("{}. {SAVE_FIRST}", status.message())));
             }
 
             // One peer may only lag behind this node's key.
@@ -210,7 +215,7 @@ impl Peers {
                 return Err(match (with(Code::Unauthenticated), failures.last()) {
                     (Some((address, _)), _) => NodeError::peer(
                         address,
-                        format!("it does not accept the link key on this disk. {REPLACE_INSTEAD}"),
+                        format!("it does not accept the link key on this disk. {SAVE_FIRST}. {REPLACE_INSTEAD}"),
                     ),
                     (None, Some((address, status))) if status.code() == Code::Unavailable => {
                         NodeError::peer(address, format!("{}. {NO_MAJORITY}", status.message()))

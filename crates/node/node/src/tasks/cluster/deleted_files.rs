@@ -89,6 +89,9 @@ impl Watch {
 
         if self.checks.is_multiple_of(limits::FILE_CHECKS_PER_DECAY_CHECK) || self.member.stop.is_cancelled() {
             self.decayed = self.member.engine.decayed_files()?;
+            for path in [&self.member.own_identity.path, &DataDirectory::keyring_in(&self.member.data_dir)] {
+                store::rocks::drop_from_cache(path, None);
+            }
         }
         self.checks += 1;
 

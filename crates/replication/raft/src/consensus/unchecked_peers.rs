@@ -1,0 +1,85 @@
+//! Holds back the calls between a node that has started and the peers that have not responded to its rollback check.
+//!
+//! Reverted nodes hand out the same log ids again, so Raft would join their log and that of a node that hung meanwhile. Every revert
+//! has a start. So no two nodes exchange entries, votes or read indexes before they have compared their histories.
+
+use crate::limits::ROLLBACK_CHECK_TIME_MAX;
+use std::collections::BTreeMap;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use tokio::sync::Notify;
+use tokio::time::Instant;
+
+/// The peers whose history is not known to fit.
+#[derive(Default)]
+pub(crate) struct UncheckedPeers {
+    peers: Mutex<BTreeMap<u64, State>>,
+    /// Notified when a silent peer turns out to be alive.
+    pub(super) has_called: Notify,
+}
+
+#[derive(Clone, Copy)]
+enum State {
+    Silent,
+    /// It reaches this node. If this node cannot reach it, it may have moved, and only its entries would tell the address.
+    Calling {
+        admitted_at: Instant,
+    },
+    /// Its history does not fit.
+    Barred,
+}
+
+impl UncheckedPeers {
+    pub(super) fn note_silence(&self, peer: u64) {
+        self.lock().insert(peer, State::Silent);
+    }
+
+    pub(super) fn note_comparison(&self, peer: u64, fits: bool) {
+        if fits {
+            self.lock().remove(&peer);
+        } else if let Some(state) = self.lock().get_mut(&peer) {
+            *state = State::Barred;
+        }
+    }
+
+    /// True if calls to and from this peer have to wait.
+    pub(crate) fn holds_back(&self, peer: u64) -> bool {
+        match self.lock().get(&peer) {
+            None => false,
+            Some(State::Calling { admitted_at }) => Instant::now() < *admitted_at,
+            Some(State::Silent | State::Barred) => true,
+        }
+    }
+
+    /// Like [`Self::holds_back`], for a call that has arrived.
+    pub(crate) fn holds_back_call_of(&self, peer: u64) -> bool {
+        if let Some(state @ State::Silent) = self.lock().get_mut(&peer) {
+            *state = State::Calling { admitted_at: Instant::now() + ROLLBACK_CHECK_TIME_MAX };
+            self.has_called.notify_one();
+        }
+        self.holds_back(peer)
+    }
+
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<u64, State>> {
+        self.peers.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_peer_waits_for_the_comparison_unless_only_its_own_calls_arrive() {
+        let [compared, moved, parted, down] = [1, 2, 3, 4];
+        let peers = UncheckedPeers::default();
+        (1..=4).for_each(|peer| peers.note_silence(peer));
+        assert!([compared, moved, parted].iter().all(|peer| peers.holds_back_call_of(*peer)));
+
+        peers.note_comparison(compared, true);
+        peers.note_comparison(parted, false);
+        assert!(!peers.holds_back(compared) && peers.holds_back(moved));
+
+        tokio::time::sleep(ROLLBACK_CHECK_TIME_MAX).await;
+        assert!(!peers.holds_back_call_of(moved) && peers.holds_back_call_of(parted) && peers.holds_back(down));
+    }
+}
