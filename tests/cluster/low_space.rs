@@ -40,7 +40,7 @@ async fn the_alert_comes_before_the_first_rejection() -> Result<()> {
     for _ in 0..bytes_above_alert / EVENT_BYTES {
         writer.write("events", "PutEvents", &event).await?;
     }
-    wait_alert(&cluster)?;
+    wait_alert(&cluster, &format!("The latest growth is that of {ACCOUNT}"))?;
     for _ in 0..3 {
         writer.write("events", "PutEvents", &event).await?;
     }
@@ -69,7 +69,7 @@ async fn an_upgrade_above_the_capacity_alerts_before_it_rejects() -> Result<()> 
     cluster.run(0)?;
     cluster.wait_ready(0)?;
 
-    wait_alert(&cluster)?;
+    wait_alert(&cluster, "They have hardly grown")?;
     wait_capacity_below(&cluster, SECRETS).await?;
     let writer = Writer::new(&cluster, cluster.credentials());
     ensure!(writer.try_write("secretsmanager", "CreateSecret", &large_secret("new")).await?, "rejected with the alert");
@@ -213,10 +213,8 @@ async fn capacity(cluster: &Cluster) -> Option<f64> {
     series(&page, "lockstep_disk_capacity_bytes").ok().filter(|bytes| *bytes > 0.0)
 }
 
-/// The alert names an account only once the bytes are counted.
-fn wait_alert(cluster: &Cluster) -> Result<()> {
-    let words = format!("The largest is {ACCOUNT}");
-    until("the alert", TIMEOUT, || cluster.document(0).ok()?.to_string().contains(&words).then_some(()))
+fn wait_alert(cluster: &Cluster, words: &str) -> Result<()> {
+    until("the alert", TIMEOUT, || cluster.document(0).ok()?.to_string().contains(words).then_some(()))
 }
 
 fn large_secret(name: &str) -> Value {

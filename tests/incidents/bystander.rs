@@ -16,7 +16,7 @@ use uuid::Uuid;
 const SECRETS: &str = "secretsmanager";
 /// The pause between two rounds of calls, and between two looks at a rotation.
 const PAUSE: Duration = Duration::from_millis(250);
-/// Makes the account larger than those that are never above their share.
+/// Makes the account larger than those that can always grow.
 const LARGE_SECRETS: usize = 20;
 
 /// The running account.

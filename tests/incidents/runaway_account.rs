@@ -1,7 +1,7 @@
 //! One account floods three nodes with small disks. The runbook's commands end the incident, and another account notices nothing.
 
 use crate::bystander::{Bystander, shell, token};
-use crate::node::{SOON, call, log, logs, metric, put, reports, resolves, start_all, stop_all};
+use crate::node::{SOON, call, client, edit, log, logs, metric, put, reports, resolves, start_all, stop_all};
 use anyhow::{Context as _, Result, bail, ensure};
 use serde_json::{Value, json};
 use std::path::Path;
@@ -34,7 +34,9 @@ async fn a_runaway_account_is_throttled_found_suspended_and_cleaned_up() -> Resu
 
     net::raise_loopback()?;
     let disks = scratch();
-    let cluster = start_on_small_disks(disks.path()).await?;
+    let mut cluster = start_on_small_disks(disks.path(), DISK_MEBIBYTES)?;
+    Bystander::configure(&cluster).await?;
+    restart(&mut cluster)?;
     let bystander = Bystander::start(&cluster).await?;
     let (key, secret) = cluster.credential_of(RUNAWAY)?;
     let runaway = JsonClient::new(&cluster.zones()[1].endpoint, cluster.region(), (&key, &secret));
@@ -45,7 +47,7 @@ async fn a_runaway_account_is_throttled_found_suspended_and_cleaned_up() -> Resu
     let stored = grow_until_rejected(&runaway).await?;
     reports(&cluster, SMALLEST, "low_space", RUNAWAY)?;
     let capacity = metric(&cluster, SMALLEST, "lockstep_disk_capacity_bytes")?;
-    ensure!(stored as f64 > capacity / 2.0, "an idle share is free for others: {stored} of {capacity}");
+    ensure!(stored as f64 > capacity / 2.0, "one account may use the capacity: {stored} of {capacity}");
     ensure!((stored as f64) < capacity * 1.25, "the smallest disk limits the cluster: {stored} of {capacity}");
 
     let accounts = shell(&cluster, &block(RUNBOOK, "account list --details")?)?;
@@ -70,9 +72,85 @@ async fn a_runaway_account_is_throttled_found_suspended_and_cleaned_up() -> Resu
     Ok(())
 }
 
-async fn start_on_small_disks(directory: &Path) -> Result<Cluster> {
+#[tokio::test(flavor = "multi_thread")]
+async fn a_large_steady_account_changes_its_passwords_beside_a_runaway() -> Result<()> {
+    if !net::is_inside() {
+        return net::inside("runaway_account::a_large_steady_account_changes_its_passwords_beside_a_runaway");
+    }
+
+    net::raise_loopback()?;
+    let disks = scratch();
+    let cluster = start_on_small_disks(disks.path(), [DISK_MEBIBYTES[SMALLEST]; 3])?;
+    let steady = client(&cluster, 0);
+    store(&steady, capacity(&cluster)? / 5 * 3).await?;
+
+    let (key, secret) = cluster.credential_of(RUNAWAY)?;
+    let runaway = JsonClient::new(&cluster.zones()[1].endpoint, cluster.region(), (&key, &secret));
+    grow_until_rejected(&runaway).await?;
+    change_passwords(&steady).await?;
+    for number in cluster.members() {
+        reports(&cluster, number, "low_space", RUNAWAY)?;
+    }
+
+    shell(&cluster, &block(RUNBOOK, "account suspend")?)?;
+    let follower = (cluster.wait_leader()? + 1) % 3;
+    cluster.make_leader(follower)?;
+    change_passwords(&steady).await?;
+    net::done();
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn audit_records_leave_room_on_a_disk_that_just_holds_them() -> Result<()> {
+    /// The reserve and the required free space take 128 MiB.
+    const AUDIT_BYTES: u64 = (DISK_MEBIBYTES[SMALLEST] - 128 - 1) << 20;
+    if !net::is_inside() {
+        return net::inside("runaway_account::audit_records_leave_room_on_a_disk_that_just_holds_them");
+    }
+
+    net::raise_loopback()?;
+    let disks = scratch();
+    let mut cluster = start_on_small_disks(disks.path(), [DISK_MEBIBYTES[SMALLEST]; 3])?;
+    for number in cluster.members() {
+        edit(&cluster, number, "[limits]", &format!("[limits]\naudit_bytes = {AUDIT_BYTES}"))?;
+    }
+    restart(&mut cluster)?;
+    let reader = client(&cluster, 0);
+    store(&reader, 2 << 20).await?;
+
+    while !cluster.members().all(|number| log(&cluster, number).contains("they exceed their share")) {
+        flood_the_audit_trail(&reader).await?;
+    }
+    change_passwords(&reader).await?;
+    ensure!(capacity(&cluster)? > 4 << 20, "the records have left a capacity of {}", capacity(&cluster)?);
+    net::done();
+    Ok(())
+}
+
+fn capacity(cluster: &Cluster) -> Result<usize> {
+    let measured = || metric(cluster, 0, "lockstep_disk_capacity_bytes").ok().filter(|bytes| *bytes > 0.0);
+    Ok(until("the capacity", SOON, measured)? as usize)
+}
+
+async fn store(client: &JsonClient, bytes: usize) -> Result<()> {
+    for number in 0..bytes / SECRET_BYTES {
+        ensure!(write(client, "CreateSecret", large_value("Name", &format!("steady/{number}"))).await?);
+    }
+    Ok(())
+}
+
+async fn change_passwords(client: &JsonClient) -> Result<()> {
+    for number in 0..30 {
+        let change =
+            json!({"SecretId": format!("steady/{number}"), "SecretString": token(), "ClientRequestToken": token()});
+        call(client, "secretsmanager", "PutSecretValue", change).await?;
+    }
+    Ok(())
+}
+
+fn start_on_small_disks(directory: &Path, sizes: [u64; 3]) -> Result<Cluster> {
     let mut each = Vec::new();
-    for (number, mebibytes) in DISK_MEBIBYTES.into_iter().enumerate() {
+    for (number, mebibytes) in sizes.into_iter().enumerate() {
         let data = directory.join(number.to_string());
         std::fs::create_dir(&data)?;
         let options = format!("size={mebibytes}m,mode=700");
@@ -81,15 +159,16 @@ async fn start_on_small_disks(directory: &Path) -> Result<Cluster> {
         each.push(NodeOptions { data: Some(data), ..NodeOptions::default() });
     }
 
-    let mut cluster = Cluster::start_with(Options { each, ..Options::default() })?;
-    Bystander::configure(&cluster).await?;
-    stop_all(&mut cluster)?;
-    start_all(&mut cluster)?;
-    cluster.make_leader(0)?;
-    Ok(cluster)
+    Cluster::start_with(Options { each, ..Options::default() })
 }
 
-/// Makes more records than the smallest disk keeps.
+fn restart(cluster: &mut Cluster) -> Result<()> {
+    stop_all(cluster)?;
+    start_all(cluster)?;
+    cluster.make_leader(0)
+}
+
+/// Makes more records than a quarter of the smallest disk holds.
 async fn flood_the_audit_trail(runaway: &JsonClient) -> Result<()> {
     let key = call(runaway, "kms", "CreateKey", json!({})).await?;
     for _ in 0..700 {

@@ -111,7 +111,7 @@ fn from_crypto(name: &Ident, variant: &Ident) -> Tokens {
             fn from(cause: ::operation::CryptoError) -> Self {
                 match cause {
                     ::operation::CryptoError::Locked | ::operation::CryptoError::EpochMissing => {
-                        ::operation::Unavailable::NoLeader.into()
+                        ::operation::Unavailable::NotReady.into()
                     }
                     cause => Self::#variant { cause: ::std::string::ToString::to_string(&cause) },
                 }

@@ -93,6 +93,9 @@ pub enum Unavailable {
     /// No leader or no quorum within the maximum wait. Nothing was proposed.
     #[error("no leader could be reached in time")]
     NoLeader,
+    /// Something else that the call needs is missing for now, such as another Region or a locked key. Nothing was proposed.
+    #[error("something that the call needs is not ready")]
+    NotReady,
     /// The command may or may not be committed. A retry with the same id gets its outcome.
     #[error("the outcome is unknown")]
     Unknown,
@@ -105,8 +108,8 @@ pub enum Unavailable {
     /// Less than a quorum has free disk space. Nothing was proposed. Reads still work.
     #[error("the disks of the cluster are full; changes are taken again when there is room")]
     DiskFull,
-    /// Disk space is low, and an account takes more than its share. Nothing was proposed.
-    #[error("disk space is low, and the account stores or writes more than its share")]
+    /// Disk space is low, and an account grows or writes too fast. Nothing was proposed.
+    #[error("disk space is low, and the account grows or writes too fast")]
     AboveShare,
 }
 

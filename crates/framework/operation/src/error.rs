@@ -64,7 +64,7 @@ mod tests {
             (ToyError::Invalid { message: "no" }, Fault::validation("no")),
             (Unavailable::Overloaded.into(), Unavailable::Overloaded.into()),
             (CryptoError::Damaged.into(), Fault::new(FaultKind::Internal, "InternalFailure", "It failed.")),
-            (CryptoError::Locked.into(), Unavailable::NoLeader.into()),
+            (CryptoError::Locked.into(), Unavailable::NotReady.into()),
         ] {
             assert_eq!(Fault::from(error), fault);
         }

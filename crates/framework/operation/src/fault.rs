@@ -71,7 +71,12 @@ impl Fault {
 impl From<Unavailable> for Fault {
     fn from(cause: Unavailable) -> Self {
         match cause {
-            Unavailable::NoLeader | Unavailable::Unknown => Fault::new(
+            Unavailable::NoLeader => Fault::new(
+                FaultKind::Unavailable,
+                "ServiceUnavailableException",
+                "The service is temporarily unavailable: no majority of its nodes responds. Try again.",
+            ),
+            Unavailable::NotReady | Unavailable::Unknown => Fault::new(
                 FaultKind::Unavailable,
                 "ServiceUnavailableException",
                 "The service is temporarily unavailable. Try again.",
@@ -85,7 +90,7 @@ impl From<Unavailable> for Fault {
             Unavailable::AboveShare => Fault::new(
                 FaultKind::Exhausted,
                 "ThrottlingException",
-                "Disk space is low, and the account stores or writes more than its share. Delete data, or write less.",
+                "Disk space is low, and the account grows or writes too fast. Delete data, or write less.",
             ),
             Unavailable::Poison => {
                 Fault::new(FaultKind::Internal, "InternalFailure", "The request failed because of an internal error.")

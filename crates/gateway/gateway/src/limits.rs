@@ -247,8 +247,9 @@ pub(crate) const HEADER_LIST_BYTES_MAX: u32 = 16 * 1024;
 /// network, not per connection.
 pub(crate) const STREAMS_MAX: u32 = 256;
 
-/// Maximum number of reset streams that are kept before the connection is closed as an attack (CVE-2023-44487).
-pub(crate) const RESET_STREAMS_MAX: usize = 20;
+/// Maximum number of reset streams that are kept before the connection is closed as an attack (CVE-2023-44487). While a node
+/// stalls, all calls of a connection can miss their deadlines, and the node then reads their resets at once.
+pub(crate) const RESET_STREAMS_MAX: usize = STREAMS_MAX as usize;
 
 /// Maximum number of streams that are reset for errors of the peer before the connection is closed.
 pub(crate) const LOCAL_ERROR_RESETS_MAX: usize = 1_024;

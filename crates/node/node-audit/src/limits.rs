@@ -12,6 +12,8 @@ pub(crate) const AUDIT_NAME_INTERVAL: Duration = Duration::from_secs(60);
 pub(crate) const AUDIT_RETENTION_INTERVAL: Duration = Duration::from_secs(600);
 /// Interval at which the size of the audit trails is checked. A flood exceeds their space by what it writes in this time.
 pub(crate) const AUDIT_SHARE_INTERVAL: Duration = Duration::from_secs(2);
+/// Audit records take at most this fraction of a disk's usable space: half.
+pub(crate) const AUDIT_LARGE_DISK_DIVISOR: u64 = 2;
 /// On a disk that cannot hold `[limits] audit_bytes`, audit records get this fraction of the usable space: a quarter.
 pub(crate) const AUDIT_DISK_DIVISOR: u64 = 4;
 /// They get at least this much, in bytes: the largest block of a busy node.

@@ -85,6 +85,6 @@ impl Replica for Past {
     }
 
     async fn propose(&self, _proposal: Proposal) -> Result<Outcome, Unavailable> {
-        Err(Unavailable::NoLeader)
+        Err(Unavailable::NotReady)
     }
 }

@@ -1,10 +1,11 @@
 //! Decides which commands a leader appends while disk space is low. Apply knows nothing of it, so the nodes cannot diverge.
 //!
-//! Accounts above their share are rejected first. When the disks are full, only deletions, revocations and the cluster's own
+//! Accounts that grow fast are rejected first. When the disks are full, only deletions, revocations and the cluster's own
 //! commands may use the reserve. With enough space, no command is examined.
 
 use crate::consensus::WriteFailure;
 use crate::disk_space::{WriteCheck, combined_budget};
+use crate::growth_limit::{Fill, GrowthLimit};
 use crate::limits::{ABOVE_SHARE_GROWTH, LONG_LOG_WRITES, RESERVE_GROWTH_MAX, SMALL_GROWTH_MAX};
 use crate::{DiskBudget, DiskSpace, Node, Role};
 use state_machine::{AccountId, Envelope, Growth, Purpose, Replica as _, View, event_log, kind, stored_bytes};
@@ -17,8 +18,8 @@ use tokio::time::Instant;
 /// The limits of each account while disk space is low. The default has none.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Shortage {
-    /// The bytes to which an account's rows and events may grow.
-    pub share: Option<u64>,
+    /// `None` while no account's growth is limited.
+    pub fill: Option<Fill>,
     /// True if large writers have to slow down until a log is purged. Overwrites fill the log without any growth.
     pub is_log_long: bool,
 }
@@ -26,7 +27,8 @@ pub struct Shortage {
 /// The limits, and what the accounts have used of them.
 #[derive(Default)]
 pub(crate) struct Admission {
-    shortage: Shortage,
+    is_log_long: bool,
+    growth: GrowthLimit,
     data_written: Meter,
     /// Counted apart, so that a flood of data does not delay the account's revocations.
     others_written: Meter,
@@ -89,14 +91,19 @@ impl Node {
 
     /// Sets the limits that this node enforces while it leads.
     pub fn set_shortage(&self, shortage: Shortage) {
-        self.admission().shortage = shortage;
+        let mut admission = self.admission();
+        admission.is_log_long = shortage.is_log_long;
+        admission.growth.measure(shortage.fill);
     }
 
     /// Checks that there is space for a command. On the leader.
     pub(crate) fn admit(&self, envelope: &Envelope) -> Result<(), WriteFailure> {
-        let shortage = self.admission().shortage;
+        let (is_growth_limited, is_log_long) = {
+            let admission = self.admission();
+            (admission.growth.is_active(), admission.is_log_long)
+        };
         let mut space = self.check_disk_space(DiskSpace::Enough);
-        if space == WriteCheck::Allowed && shortage == Shortage::default() {
+        if space == WriteCheck::Allowed && !is_growth_limited && !is_log_long {
             return Ok(());
         }
 
@@ -119,22 +126,23 @@ impl Node {
             return Ok(());
         }
 
-        if let Some(share) = shortage.share {
-            self.check_share(&growth, share, &*view)?;
+        if is_growth_limited {
+            self.check_growth(&growth, &*view)?;
         }
         // Data from another Region has no caller.
         let writer = caller.or(growth.accounts.first().map(|(account, _)| account));
-        let Some(writer) = writer.filter(|_| shortage.is_log_long) else { return Ok(()) };
+        let Some(writer) = writer.filter(|_| is_log_long) else { return Ok(()) };
         let mut admission = self.admission();
         let meter = if is_data { &mut admission.data_written } else { &mut admission.others_written };
         meter.take(LONG_LOG_WRITES, writer, proposal.body.len() as u64, Instant::now())
     }
 
-    /// Rejects data above the share. A new policy may be a revocation, so it is only slowed.
-    fn check_share(&self, growth: &Growth, share: u64, view: &dyn View) -> Result<(), WriteFailure> {
+    /// Rejects data beyond the limit. A new policy may be a revocation, so it is only slowed.
+    fn check_growth(&self, growth: &Growth, view: &dyn View) -> Result<(), WriteFailure> {
         for (account, added) in &growth.accounts {
             let Some(stored) = stored_bytes::of(view, account) else { continue };
-            if stored + event_log::bytes_of(view, account) + added <= share {
+            let size = stored + event_log::bytes_of(view, account);
+            if self.admission().growth.admit(account, size, *added, Instant::now()) {
                 continue;
             }
             if growth.purpose == Purpose::Storage {

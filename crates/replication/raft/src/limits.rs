@@ -127,7 +127,16 @@ pub const PURGE_WAIT_MAX: Duration = Duration::from_secs(5);
 /// The commands that each account may write while a log is too long: four of the largest secrets a second.
 pub(crate) const LONG_LOG_WRITES: Allowance = Allowance { bytes: 256 << 10, period: Duration::from_secs(1) };
 
-/// What an account above its share may add by policies: two of the largest a minute.
+/// An account can always grow to this many bytes. It is also the least daily growth.
+pub const SMALL_ACCOUNT_BYTES: u64 = 1 << 20;
+
+/// Beyond the capacity, an account may grow by this fraction of it in each period. One runaway then needs a month to stop the others.
+pub(crate) const DAILY_GROWTH_DIVISOR: u64 = 100;
+
+/// That period.
+pub(crate) const GROWTH_PERIOD: Duration = Duration::from_secs(24 * 3_600);
+
+/// What an account that may not grow can still add by policies: two of the largest a minute.
 pub(crate) const ABOVE_SHARE_GROWTH: Allowance = Allowance { bytes: 64 << 10, period: Duration::from_secs(60) };
 
 /// Growth up to this many bytes does not count for that, because a deletion or revocation adds a date or an event.

@@ -35,7 +35,7 @@ impl Node {
             Ok(Outcome::Reply(_)) => "reply",
             Ok(Outcome::Refused(_)) => "refused",
             Ok(Outcome::Reauthorize) => "reauthorize",
-            Err(Unavailable::NoLeader) => "no_leader",
+            Err(Unavailable::NoLeader | Unavailable::NotReady) => "no_leader",
             Err(Unavailable::Unknown) => "unknown",
             Err(Unavailable::Overloaded) => "overloaded",
             Err(Unavailable::Poison) => "poison",

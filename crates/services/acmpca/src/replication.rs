@@ -90,7 +90,7 @@ impl AcmPca {
             NoRegion::Unknown | NoRegion::Disabled => {
                 PcaError::InvalidArgs(format!("The Region {region} is not enabled."))
             }
-            NoRegion::Unavailable => Unavailable::NoLeader.into(),
+            NoRegion::Unavailable => Unavailable::NotReady.into(),
         })?;
         response.map_err(|refusal| PcaError::of_refusal(&refusal))
     }

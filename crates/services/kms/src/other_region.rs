@@ -21,7 +21,7 @@ impl Kms {
         let response = apply_in(&*self.regions, region, command).await.map_err(|cause| match cause {
             NoRegion::Unknown => KmsError::UnknownRegion { region: region.to_string() },
             NoRegion::Disabled => KmsError::RegionDisabled { region: region.to_string() },
-            NoRegion::Unavailable => Unavailable::NoLeader.into(),
+            NoRegion::Unavailable => Unavailable::NotReady.into(),
         })?;
         response.map_err(|refusal| KmsError::of_refusal(&refusal))
     }

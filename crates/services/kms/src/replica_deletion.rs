@@ -60,7 +60,7 @@ impl Kms {
             asked_region = primary_region;
         }
         // The primary Region is being changed.
-        Err(Unavailable::NoLeader.into())
+        Err(Unavailable::NotReady.into())
     }
 }
 

@@ -338,7 +338,7 @@ impl SecretsError {
         match error {
             KmsError::NotProposed(cause) => Self::NotProposed(cause),
             KmsError::Denied(denied) => Self::Denied(denied.reworded("Access to KMS is not allowed")),
-            KmsError::KeyUnavailable => Unavailable::NoLeader.into(),
+            KmsError::KeyUnavailable => Unavailable::NotReady.into(),
             KmsError::Internal { .. } | KmsError::InvalidCiphertext => Self::Internal { cause: format!("{error:?}") },
             error => unusable(error.into()),
         }

@@ -113,7 +113,7 @@ impl SecretsManager {
             since: replica.origin.unwrap_or_default().since,
             kms_key_id: replica.kms_key_id,
         };
-        let response = apply_in(&*self.regions, primary_region, &report).await.map_err(|_| Unavailable::NoLeader)?;
+        let response = apply_in(&*self.regions, primary_region, &report).await.map_err(|_| Unavailable::NotReady)?;
         Ok(match response.map_err(|refusal| SecretsError::of_refusal(&refusal))?.outcome {
             ReportSecretReplicaReply { has_primary: false, .. } => Agreement::Differs(ORPHANED.to_owned()),
             ReportSecretReplicaReply { is_linked: false, .. } => Agreement::Differs(UNLINKED.to_owned()),

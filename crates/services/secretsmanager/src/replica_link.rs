@@ -76,7 +76,7 @@ impl SecretsManager {
             // A missing Region has no replica.
             Ok(Ok(_)) | Err(NoRegion::Disabled | NoRegion::Unknown) => return Ok(command),
             Ok(Err(refusal)) => SecretsError::of_refusal(&refusal),
-            Err(NoRegion::Unavailable) => Unavailable::NoLeader.into(),
+            Err(NoRegion::Unavailable) => Unavailable::NotReady.into(),
         };
         Err(in_other_region(error))
     }

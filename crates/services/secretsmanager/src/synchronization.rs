@@ -166,7 +166,7 @@ impl SecretsManager {
                 // The Region creates nothing, but records the attempt.
                 let attempt = UpdateSecretReplicaCommand { create: false, failure: failure.clone(), ..command };
                 if matches!(apply_in(&*self.regions, &replica_region, &attempt).await, Err(NoRegion::Unavailable)) {
-                    return Err(Unavailable::NoLeader.into());
+                    return Err(Unavailable::NotReady.into());
                 }
                 return failed(failure);
             }
@@ -208,7 +208,7 @@ impl SecretsManager {
         let key_arn = needed_key.and_then(|key| key.parse::<Arn>().ok());
         match key_arn.map(|arn| access::check_active(&*self.host.replica.local(), arn.account())) {
             Some(Err(suspended)) => suspended.into(),
-            Some(Ok(())) | None => Unavailable::NoLeader.into(),
+            Some(Ok(())) | None => Unavailable::NotReady.into(),
         }
     }
 

@@ -296,7 +296,7 @@ impl SsmError {
         match error {
             KmsError::NotProposed(cause) => Self::NotProposed(cause),
             KmsError::Denied(denied) => Self::Denied(denied.reworded(text)),
-            KmsError::KeyUnavailable => Unavailable::NoLeader.into(),
+            KmsError::KeyUnavailable => Unavailable::NotReady.into(),
             KmsError::Internal { .. } | KmsError::InvalidCiphertext => Self::Internal { cause: format!("{error:?}") },
             _ => Self::InvalidKeyId { message: text },
         }

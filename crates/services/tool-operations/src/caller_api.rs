@@ -45,7 +45,7 @@ impl CallerApi {
         operation: OuterOperation,
         deadline: Duration,
     ) -> Result<Self, Unavailable> {
-        let gateway = runtime.gateway().ok_or(Unavailable::NoLeader)?;
+        let gateway = runtime.gateway().ok_or(Unavailable::NotReady)?;
         Ok(Self { runtime, gateway, outer, operation, deadline, usage: Mutex::default() })
     }
 
@@ -78,7 +78,7 @@ impl CallerApi {
             let call = self.inner_call(request);
             let details = call.details.clone();
             let response = self.gateway.call(call, request.service, request.operation, body).await;
-            match response.ok_or(Unavailable::NoLeader)? {
+            match response.ok_or(Unavailable::NotReady)? {
                 Err(fault) if fault.code == THROTTLING => self.runtime.pause(IMPORT_THROTTLED_PAUSE).await,
                 Err(fault) => return Err(fault),
                 Ok(response) => {

@@ -135,6 +135,35 @@ async fn bodies_that_come_slowly_are_given_up() {
 }
 
 #[tokio::test]
+async fn calls_that_were_given_up_during_a_stall_end_no_connection() {
+    const CONCURRENT_STREAMS: u32 = 256;
+    let world = World::new().await;
+    let mut raw = Raw::open(&world).await;
+
+    // The gateway shares this thread, so it reads all frames at once, as it does after a stall.
+    let mut frames: Vec<u8> = (0..CONCURRENT_STREAMS).flat_map(cancelled_call).collect();
+    let flags = http2::END_HEADERS | http2::END_STREAM;
+    frames.extend(http2::frame(http2::HEADERS, flags, 2 * CONCURRENT_STREAMS + 1, &http2::GOOD_HEAD));
+    raw.0.write_all(&frames).await.unwrap();
+
+    loop {
+        let frame = tokio::time::timeout(TEST_TIMEOUT, raw.receive()).await.unwrap().expect("the connection is open");
+        assert_ne!(frame.kind, http2::GOAWAY);
+        if frame.kind == http2::HEADERS {
+            break;
+        }
+    }
+}
+
+/// The frames that open a stream and reset it.
+fn cancelled_call(number: u32) -> Vec<u8> {
+    // A client's streams have odd ids. The error code 8 is CANCEL.
+    let stream = 2 * number + 1;
+    let open = http2::frame(http2::HEADERS, http2::END_HEADERS, stream, &http2::GOOD_HEAD);
+    [open, http2::frame(http2::RST_STREAM, 0, stream, &8_u32.to_be_bytes())].concat()
+}
+
+#[tokio::test]
 async fn streams_that_are_opened_and_reset_end_their_connection() {
     // HTTP/2 Rapid Reset (CVE-2023-44487).
     const STREAMS: u32 = 20_000;
@@ -143,13 +172,7 @@ async fn streams_that_are_opened_and_reset_end_their_connection() {
         let mut raw = Raw::open(&world).await;
         let mut sent = 0;
         for number in 0..STREAMS {
-            // A client's streams have odd ids. The error code 8 is CANCEL.
-            let stream = 2 * number + 1;
-            let pair = [
-                http2::frame(http2::HEADERS, http2::END_HEADERS, stream, &http2::GOOD_HEAD),
-                http2::frame(http2::RST_STREAM, 0, stream, &8_u32.to_be_bytes()),
-            ];
-            if raw.0.write_all(&pair.concat()).await.is_err() {
+            if raw.0.write_all(&cancelled_call(number)).await.is_err() {
                 break;
             }
             sent += 1;

@@ -11,6 +11,7 @@ async fn check(world: &World, request: Request, expected: Expect) {
     expected.assert_eq(&world.send(request).await.summary().replace(MISMATCH, "(mismatch)"));
 }
 
+const NO_MAJORITY: &str = "503 ServiceUnavailableException: The service is temporarily unavailable: no majority of its nodes responds. Try again.";
 const MISMATCH: &str = "The request signature we calculated does not match the signature you provided. Check your AWS \
                         Secret Access Key and signing method. Consult the service documentation for details.";
 const ENCRYPT: &str = "TrentService.Encrypt";
@@ -283,7 +284,7 @@ async fn an_access_key_made_a_moment_ago_on_another_node_is_known() {
 
     // If the barrier fails, the gateway cannot tell a new key from an unknown one.
     world.replica.cut_off.store(true, Ordering::SeqCst);
-    let unavailable = "503 ServiceUnavailableException: The service is temporarily unavailable. Try again.";
+    let unavailable = NO_MAJORITY;
     assert_eq!(world.send(stranger()).await.summary(), unavailable, "no barrier, no verdict");
     let wrong = world.json_signed(ENCRYPT, GOOD, |signing| signing.secret = "wrong", "kms");
     assert_eq!(world.send(world.json(ENCRYPT, GOOD)).await.summary(), unavailable);
@@ -441,7 +442,7 @@ async fn a_retry_is_rejected_once_no_other_attempt_can_act() {
     // If the fence cannot be committed, the outcome is unknown.
     world.replica.cut_off.store(true, Ordering::SeqCst);
     let (unsure, _) = change("attempt=4; max=4").await;
-    assert_eq!(unsure, "503 ServiceUnavailableException: The service is temporarily unavailable. Try again.");
+    assert_eq!(unsure, NO_MAJORITY);
 }
 
 #[tokio::test]

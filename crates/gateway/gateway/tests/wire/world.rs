@@ -185,7 +185,7 @@ impl StartRegion for FakeNode {
 #[async_trait]
 impl Development for FakeNode {
     async fn reset(&self) -> Result<(), Fault> {
-        self.ready().map_err(|_| Fault::from(Unavailable::NoLeader))?;
+        self.ready().map_err(|_| Fault::from(Unavailable::NotReady))?;
         self.resets.fetch_add(1, Ordering::SeqCst);
         Ok(())
     }

@@ -51,8 +51,8 @@ pub const EVENTS_AT_A_TIME: usize = 500;
 /// Time for each of the first commands of a new cluster: its disk may be slow, and the node has to elect itself first.
 pub const FIRST_COMMAND_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// An account with at most this many bytes is never above its share of the disks.
-pub const DISK_SHARE_MIN: u64 = 1 << 20;
+/// Beyond the capacity, an account keeps its old events up to this fraction of it.
+pub const KEPT_EVENTS_DIVISOR: u64 = 10;
 /// The time between the count of an earlier release's rows and the first rejection, in which an operator can react to the alert.
 pub const SHARE_GRACE: Duration = Duration::from_secs(3_600);
 /// Growth by this fraction of the capacity ends that time early. It is about a tenth of the room that is kept for small accounts.

@@ -91,7 +91,7 @@ pub(crate) enum WriteFailure {
     NotLeading,
     /// Less than a quorum has free disk space: nothing was appended.
     DiskFull,
-    /// An account takes more than its share of the disks: nothing was appended.
+    /// Disk space is low, and an account grows or writes too fast: nothing was appended.
     AboveShare,
     /// The entry may or may not be committed.
     Unknown,

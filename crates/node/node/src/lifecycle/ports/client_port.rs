@@ -453,7 +453,7 @@ impl Development for ClientPort {
     }
 
     async fn time(&self) -> Result<Timestamp, Fault> {
-        let home = self.home.member().ok_or(Unavailable::NoLeader)?;
+        let home = self.home.member().ok_or(Unavailable::NotReady)?;
         Ok(cluster::time(&home.node.read().await?, self.clock.now()))
     }
 
@@ -478,7 +478,7 @@ impl StartRegion for ClientPort {
         }
         match self.region_requests.wait_served(name, limits::REGION_START_TIMEOUT).await {
             true => Ok(()),
-            false => Err(Unavailable::NoLeader.into()),
+            false => Err(Unavailable::NotReady.into()),
         }
     }
 }

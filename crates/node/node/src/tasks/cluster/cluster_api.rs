@@ -33,7 +33,7 @@ pub(crate) fn handlers(member: &Arc<Member>, home: &Arc<Member>) -> Handlers {
 }
 
 fn stopping() -> Fault {
-    Fault::from(state_machine::Unavailable::NoLeader)
+    Fault::from(state_machine::Unavailable::NotReady)
 }
 
 impl ClusterApi {

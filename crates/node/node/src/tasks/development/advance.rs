@@ -28,7 +28,7 @@ pub(crate) async fn follow(member: &Member, home: &Member) -> Result<(), Fault> 
 /// Runs every command that is due by `to` once, each at its time. Returns how many succeeded. Commands that make up for all missed
 /// times wait until the time is `to`.
 async fn run_due(member: &Member, to: Timestamp) -> Result<usize, Fault> {
-    let jobs = member.jobs.get().ok_or(Unavailable::NoLeader)?;
+    let jobs = member.jobs.get().ok_or(Unavailable::NotReady)?;
     while due_queue::unpark(&*member.node, member.time()).await {}
 
     // `last` is a cursor in the due queue, so that a failed or skipped command is not picked again.
@@ -54,7 +54,7 @@ async fn run_due(member: &Member, to: Timestamp) -> Result<usize, Fault> {
             Ok(()) => succeeded += 1,
             Err(JobError::Waits(_)) => {}
             Err(JobError::Failed(cause)) => tracing::warn!(kind = due.kind, cause, "failed to run a scheduled command"),
-            Err(JobError::Unavailable(_)) => return Err(Unavailable::NoLeader.into()),
+            Err(JobError::Unavailable(_)) => return Err(Unavailable::NotReady.into()),
         }
         last = Some(due);
     }

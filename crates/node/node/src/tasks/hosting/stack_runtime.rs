@@ -40,13 +40,13 @@ impl StackRuntime {
     }
 
     fn gateway(&self) -> Result<Arc<Gateway>, Fault> {
-        Ok(self.gateway.get().and_then(Weak::upgrade).ok_or(Unavailable::NoLeader)?)
+        Ok(self.gateway.get().and_then(Weak::upgrade).ok_or(Unavailable::NotReady)?)
     }
 
     /// The error for a Region that the gateway does not serve. For this runtime's own Region, that means it is starting.
     fn unserved(&self, region: &Region) -> Fault {
         match *region == self.region {
-            true => Unavailable::NoLeader.into(),
+            true => Unavailable::NotReady.into(),
             false => Fault::validation(format!("This cluster does not serve the Region {region}.")),
         }
     }

@@ -45,7 +45,7 @@ impl Replica for BehindHome {
     }
 
     async fn read<'a>(&'a self) -> Result<Box<dyn View + 'a>, Unavailable> {
-        self.home.member().ok_or(Unavailable::NoLeader)?.node.read().await?;
+        self.home.member().ok_or(Unavailable::NotReady)?.node.read().await?;
         self.own.read().await
     }
 

@@ -4,7 +4,8 @@
 //! the third copy, no space can be freed. So the accounts share a quarter of the database's room, and stop at a third. Only the
 //! tables are compressed, and what that saves counts as room.
 
-use crate::base::limits::{DISK_SHARE_MIN, RECLAIM_BYTES_MIN};
+use crate::base::limits::RECLAIM_BYTES_MIN;
+use raft::SMALL_ACCOUNT_BYTES;
 
 const COPIES: u64 = 3;
 
@@ -20,16 +21,7 @@ pub(super) fn saved_by_compression(stored: u64, table_files: u64, memtables: u64
 
 /// True from three quarters of the capacity on, so that the alert precedes the first rejection.
 pub(super) fn is_low(capacity: u64, stored: u64) -> bool {
-    stored >= capacity.max(DISK_SHARE_MIN) / 4 * 3
-}
-
-/// The size to which each account may grow.
-pub(super) fn share(capacity: u64, accounts: &[u64]) -> u64 {
-    // Small accounts grow beyond the capacity, because a large one keeps what it has. That lowers the share, down to nothing when
-    // the copies fill the room.
-    let excess = accounts.iter().sum::<u64>().saturating_sub(capacity);
-    let shared = capacity.saturating_sub(excess * COPIES);
-    fair_share::share(shared, accounts.iter().copied()).max(DISK_SHARE_MIN)
+    stored >= capacity.max(SMALL_ACCOUNT_BYTES) / 4 * 3
 }
 
 /// The size at which the log is purged: an eighth of the room beside the copies. Overwritten rows take as much again.
@@ -57,15 +49,6 @@ pub(super) fn deleted_max(room: u64) -> u64 {
 mod tests {
     use super::*;
 
-    const MIB: u64 = 1 << 20;
-
-    #[test]
-    fn the_largest_account_stops_first() {
-        for (accounts, expected) in [([80, 2], 88), ([88, 4], 80), ([88, 18], 24), ([88, 32], 1)] {
-            assert_eq!(share(90 * MIB, &accounts.map(|size| size * MIB)), expected * MIB, "{accounts:?}");
-        }
-    }
-
     #[test]
     fn an_account_stops_where_the_next_snapshot_takes_most_of_the_room() {
         let room = 6_000;
@@ -75,20 +58,6 @@ mod tests {
             let fits = |stored: &u64| *stored <= capacity(room + saved_by_compression(*stored, tables(*stored), 0));
             let stored = (0..room).take_while(fits).last().unwrap();
             assert_eq!(2 * stored + tables(stored), expected, "{percent} %");
-        }
-    }
-
-    #[test]
-    fn one_runaway_after_another_leaves_room_for_the_copies() {
-        let room = 4_000 * MIB;
-        let mut accounts = [0; 20];
-        for runaway in 0..accounts.len() {
-            while accounts[runaway] + MIB <= share(capacity(room), &accounts) {
-                accounts[runaway] += MIB;
-            }
-            // The minimum share is granted in any case.
-            let stored = accounts.iter().filter(|bytes| **bytes > DISK_SHARE_MIN).sum();
-            assert!(is_low(capacity(room), stored) && stored * COPIES <= room, "{accounts:?}");
         }
     }
 }

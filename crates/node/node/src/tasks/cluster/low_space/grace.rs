@@ -1,4 +1,4 @@
-//! Delays the shares after an upgrade. Accounts that grow pass the alert on their way to the capacity, but those of an earlier release
+//! Delays the limit on growth after an upgrade. Accounts that grow pass the alert on their way to the capacity, but those of an earlier release
 //! can be above both when they are first counted.
 
 use crate::base::limits::{SHARE_GRACE, SHARE_GRACE_DIVISOR};

@@ -2,6 +2,7 @@
 
 mod budget;
 mod grace;
+mod grower;
 mod reclaim;
 mod watch;
 

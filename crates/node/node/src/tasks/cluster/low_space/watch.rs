@@ -1,16 +1,17 @@
 //! Compares the accounts' bytes with the disks. Raises the alert, and sets the limits that a leader enforces.
 
 use super::grace::Grace;
+use super::grower::{Accounts, Grower};
 use super::{budget, reclaim};
 use crate::base::limits;
 use crate::state::member::Member;
 use node_base::pace;
 use node_base::problems::Problem;
 use node_disk::space::{Room, Space};
-use raft::{DiskBudget, Shortage};
+use raft::{DiskBudget, Fill, Shortage};
 use state_machine::event_log::{self, DropOldEvents};
-use state_machine::{AccountId, Replica as _, RequestId, View, stored_bytes};
-use std::collections::{BTreeMap, VecDeque};
+use state_machine::{Replica as _, RequestId, View, stored_bytes};
+use std::collections::VecDeque;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use store::DiskUsage;
@@ -27,18 +28,14 @@ pub(super) struct Measurement {
     pub(super) stored: u64,
 }
 
-/// The bytes of each account's rows and events.
-type Accounts = BTreeMap<AccountId, u64>;
-
 #[derive(Default)]
 struct Watch {
     recent_rooms: VecDeque<u64>,
-    /// The bytes of all accounts; `None` until they are counted.
-    stored: Option<u64>,
-    /// The applied index at which `stored` was read.
-    read_at: Option<u64>,
-    /// Read only while space is low.
+    /// `None` until their bytes are counted.
     accounts: Option<Accounts>,
+    /// The applied index at which `accounts` was read.
+    read_at: Option<u64>,
+    grower: Grower,
     /// The least size of the log since the node started.
     shortest_log: Option<u64>,
     grace: Grace,
@@ -91,10 +88,11 @@ impl Watch {
     fn update(&mut self, member: &Member, files: DiskUsage, measured: Room) -> Measurement {
         let applied = member.node.status().applied;
         if self.read_at != applied {
-            self.stored = read_total(&*member.node.local());
+            self.accounts = read_accounts(&*member.node.local());
             self.read_at = applied;
         }
-        let stored = self.stored.unwrap_or_else(|| estimate_stored(member, files));
+        let counted = self.accounts.as_ref().map(|accounts| accounts.values().sum());
+        let stored = counted.unwrap_or_else(|| estimate_stored(member, files));
         let saved = budget::saved_by_compression(stored, files.tables, measured.memtables);
 
         self.recent_rooms.truncate(limits::ROOM_MEASUREMENTS - 1);
@@ -112,13 +110,19 @@ impl Watch {
         let cluster = member.node.report_disk_budget(own);
         let capacity = own.capacity.min(cluster.capacity);
         metrics::gauge!("lockstep_disk_capacity_bytes").set(capacity as f64);
-        self.accounts = if budget::is_low(capacity, stored) { read_accounts(&*member.node.local()) } else { None };
-        self.grace = self.grace.next(self.stored, capacity, Instant::now());
+        self.grace = self.grace.next(counted, capacity, Instant::now());
+
+        let fill = Fill { stored, capacity: cluster.capacity };
+        if let Some(accounts) = &self.accounts {
+            // An account adds its daily growth before it is rejected, so it has then made the latest step.
+            self.grower.observe(accounts, Fill { stored, capacity }.daily_growth() / 2);
+        }
 
         let is_purge_late = cluster.is_log_long || budget::is_purge_late(files.log, log_max);
         member.problems.set(Problem::LowSpace, self.describe(stored, capacity, is_purge_late));
 
-        self.shortage = Shortage { share: self.share(cluster.capacity), is_log_long: cluster.is_log_long };
+        let is_limited = budget::is_low(capacity, stored) && self.grace == Grace::Over;
+        self.shortage = Shortage { fill: is_limited.then_some(fill), is_log_long: cluster.is_log_long };
         member.node.set_shortage(self.shortage);
         Measurement { room, files, stored }
     }
@@ -130,12 +134,6 @@ impl Watch {
         log - shortest
     }
 
-    fn share(&self, capacity: u64) -> Option<u64> {
-        let accounts = self.accounts.as_ref().filter(|_| self.grace == Grace::Over)?;
-        let sizes: Vec<u64> = accounts.values().copied().collect();
-        Some(budget::share(capacity, &sizes))
-    }
-
     fn describe(&self, stored: u64, capacity: u64, is_purge_late: bool) -> Option<String> {
         const ADVICE: &str = "lockstep operator account list --details";
         if !budget::is_low(capacity, stored) {
@@ -143,20 +141,22 @@ impl Watch {
                 .then(|| format!("disk space is low: the log grows faster than it is purged: {ADVICE}"));
         }
 
-        let largest = match self.accounts.iter().flatten().max_by_key(|(_, bytes)| **bytes) {
-            Some((account, bytes)) => format!("The largest is {account}, with {} MiB", bytes >> 20),
-            None => "Their bytes are not counted yet, so none is limited".to_owned(),
+        let cause = match (&self.accounts, self.grower.account()) {
+            (None, _) => "Their bytes are not counted yet, so none is limited".to_owned(),
+            (Some(_), None) => "They have hardly grown since this node started".to_owned(),
+            (Some(_), Some(account)) => format!("The latest growth is that of {account}"),
         };
         Some(format!(
-            "disk space is low: the accounts store {} of {} MiB. {largest}: {ADVICE}",
+            "disk space is low: the accounts store {} of {} MiB. {cause}: {ADVICE}",
             stored >> 20,
             capacity >> 20
         ))
     }
 
-    /// No call deletes events. So the leader drops the old ones of an account if they take more than half of its share.
+    /// No call deletes events. So the leader drops the old ones of an account if they take a large part of the capacity.
     fn events_to_drop(&self, member: &Member) -> Option<DropOldEvents> {
-        let bytes_max = self.shortage.share? / 2;
+        let fill = self.shortage.fill.filter(|fill| fill.stored >= fill.capacity)?;
+        let bytes_max = fill.capacity / limits::KEPT_EVENTS_DIVISOR;
         if member.node.leader() != Some(member.node.id()) {
             return None;
         }
@@ -167,11 +167,6 @@ impl Watch {
             .map(|(account, _)| DropOldEvents { account: account.to_string(), bytes_max })
             .find(|command| command.has_effect(member.time(), &*view))
     }
-}
-
-fn read_total(view: &dyn View) -> Option<u64> {
-    let rows: u64 = stored_bytes::all(view)?.iter().map(|(_, bytes)| bytes).sum();
-    Some(rows + event_log::bytes(view))
 }
 
 fn read_accounts(view: &dyn View) -> Option<Accounts> {
