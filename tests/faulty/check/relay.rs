@@ -20,16 +20,29 @@ use tonic::body::Body;
 
 /// For a busy machine.
 pub const TIMEOUT: Duration = Duration::from_secs(600);
+const READS: [&str; 5] = ["DescribeKey", "DescribeSecret", "GetParameter", "GetParameterHistory", "GetSecretValue"];
+const KEY_USES: [&str; 3] = ["Decrypt", "Encrypt", "GenerateDataKey"];
 
-#[derive(Clone, Copy, PartialEq)]
+#[derive(Debug, Clone, Copy, PartialEq)]
 pub enum Mode {
     Faithful,
     /// Repeats its first response to each GetParameter.
-    Caching,
+    Caching(Protocol),
+    /// While it is [cut off](Relay::set_cut_off), writes hang, and a read gets its last response from before.
+    DeposedLeader(Protocol),
+    /// Acknowledges RotateKeyOnDemand, and does not forward it.
+    DroppingRotations(Protocol),
     /// Forwards CreateKey, and never responds to it.
     HidingNewKeys,
     /// Lists parameters as written in 1970.
     Backdating,
+}
+
+/// The protocol in which a relay is faulty.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub enum Protocol {
+    Grpc,
+    AwsJson,
 }
 
 pub struct Relay {
@@ -37,8 +50,9 @@ pub struct Relay {
     target: String,
     mode: Mode,
     is_down: AtomicBool,
+    is_cut_off: AtomicBool,
     counts: Mutex<HashMap<String, usize>>,
-    cache: Mutex<HashMap<Bytes, Stored>>,
+    cache: Mutex<HashMap<(String, Bytes), Stored>>,
 }
 
 #[derive(Clone)]
@@ -48,7 +62,29 @@ struct Stored {
     trailers: Option<HeaderMap>,
 }
 
+impl Stored {
+    /// A success without members.
+    fn empty(protocol: Protocol) -> Result<Self> {
+        let (content_type, body, trailers) = match protocol {
+            // An uncompressed message of no bytes.
+            Protocol::Grpc => {
+                ("application/grpc", &[0; 5][..], Some(tonic::Status::ok("").into_http::<()>().into_parts().0.headers))
+            }
+            Protocol::AwsJson => ("application/x-amz-json-1.1", &b"{}"[..], None),
+        };
+        let (head, ()) = Response::builder().header("content-type", content_type).body(())?.into_parts();
+        Ok(Self { head, body: Bytes::from_static(body), trailers })
+    }
+
+    fn into_response(self) -> Response<Body> {
+        let body = Full::new(self.body).with_trailers(std::future::ready(self.trailers.map(Ok)));
+        Response::from_parts(self.head, Body::new(body))
+    }
+}
+
 impl Relay {
+    /// The name under which dropped rotations are counted.
+    pub const DROPPED: &str = "dropped";
     /// The name under which all operations are counted together.
     pub const ANY: &str = "any";
     /// The name under which cached responses are counted that differ from the node's.
@@ -63,6 +99,7 @@ impl Relay {
             target,
             mode,
             is_down: AtomicBool::new(false),
+            is_cut_off: AtomicBool::new(false),
             counts: Mutex::default(),
             cache: Mutex::default(),
         });
@@ -79,6 +116,10 @@ impl Relay {
     /// While a relay is down, it closes new connections.
     pub fn set_down(&self, is_down: bool) {
         self.is_down.store(is_down, Ordering::Relaxed);
+    }
+
+    pub fn set_cut_off(&self, is_cut_off: bool) {
+        self.is_cut_off.store(is_cut_off, Ordering::Relaxed);
     }
 
     /// Waits until `more` further calls of the operation have succeeded.
@@ -120,8 +161,25 @@ impl Relay {
         request: Request<Incoming>,
     ) -> Result<Response<Body>> {
         let operation = operation_of(&request);
+        let protocol = if request.headers().contains_key("x-amz-target") { Protocol::AwsJson } else { Protocol::Grpc };
         let (head, body) = request.into_parts();
         let request_body = body.collect().await?.to_bytes();
+        let cache_key = (operation.clone(), request_body.clone());
+        let is_cached_read = self.mode == Mode::DeposedLeader(protocol) && READS.contains(&operation.as_str());
+
+        if self.is_cut_off.load(Ordering::Relaxed) {
+            if let Some(cached) = self.cache.lock().await.get(&cache_key).filter(|_| is_cached_read) {
+                return Ok(cached.clone().into_response());
+            }
+            // Other reads are forwarded, so they are right.
+            if !READS.contains(&operation.as_str()) && !KEY_USES.contains(&operation.as_str()) {
+                std::future::pending::<()>().await;
+            }
+        }
+        if self.mode == Mode::DroppingRotations(protocol) && operation == "RotateKeyOnDemand" {
+            self.increment(Self::DROPPED).await;
+            return Ok(Stored::empty(protocol)?.into_response());
+        }
 
         let response = node.send_request(Request::from_parts(head, Full::new(request_body.clone()))).await?;
         let (head, body) = response.into_parts();
@@ -139,16 +197,17 @@ impl Relay {
         if self.mode == Mode::Backdating && operation == "GetParametersByPath" {
             backdate(&mut stored)?;
         }
-        if self.mode == Mode::Caching && operation == "GetParameter" {
-            let cached = self.cache.lock().await.entry(request_body).or_insert_with(|| stored.clone()).clone();
+        if is_cached_read {
+            self.cache.lock().await.insert(cache_key, stored.clone());
+        } else if self.mode == Mode::Caching(protocol) && operation == "GetParameter" {
+            let cached = self.cache.lock().await.entry(cache_key).or_insert_with(|| stored.clone()).clone();
             if cached.body != stored.body {
                 self.increment(Self::STALE).await;
             }
             stored = cached;
         }
 
-        let body = Full::new(stored.body).with_trailers(std::future::ready(stored.trailers.map(Ok)));
-        Ok(Response::from_parts(stored.head, Body::new(body)))
+        Ok(stored.into_response())
     }
 
     async fn increment(&self, name: &str) {

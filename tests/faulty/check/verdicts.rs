@@ -1,7 +1,7 @@
 //! The verdict, the exit code and the report, for correct clusters and for faulty ones.
 
 use super::command::{Check, one_node, wait_for_enough_calls};
-use super::relay::{Mode, Relay, TIMEOUT};
+use super::relay::{Mode, Protocol, Relay, TIMEOUT};
 use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
 use std::process::Command;
@@ -93,7 +93,7 @@ async fn a_disk_that_was_rolled_back_is_a_lost_write() -> Result<()> {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_caching_proxy_is_a_violation() -> Result<()> {
     let cluster = one_node()?;
-    let proxy = Relay::start(&cluster.zones()[0].endpoint, Mode::Caching).await?;
+    let proxy = Relay::start(&cluster.zones()[0].endpoint, Mode::Caching(Protocol::AwsJson)).await?;
     let check = Check::start(&cluster, &proxy.endpoint, &["--report", "report.html"])?;
     proxy.wait_total(Relay::STALE, 50).await?;
 
@@ -102,6 +102,20 @@ async fn a_caching_proxy_is_a_violation() -> Result<()> {
     ensure!(text.lines().any(|line| line.contains("GetParameter") && line.ends_with("<- wrong")), "{text}");
     let page = std::fs::read_to_string(cluster.directory().join("report.html"))?;
     ensure!(page.contains("<h1>Violation</h1>") && page.contains(r#"<tr class="wrong">"#), "{page}");
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_dropped_rotation_is_a_violation() -> Result<()> {
+    let cluster = one_node()?;
+    let proxy = Relay::start(&cluster.zones()[0].endpoint, Mode::DroppingRotations(Protocol::Grpc)).await?;
+    let check = Check::start(&cluster, &proxy.endpoint, &[])?;
+    proxy.wait_total(Relay::DROPPED, 2).await?;
+    proxy.wait_more("DescribeKey", 20).await?;
+
+    let printed = check.interrupt(3).await?;
+    ensure!(printed.stdout.contains("a rotation had replaced"), "{}", printed.stdout);
+    ensure!(printed.stderr.contains("warning: the load writes up to 38 events"), "{}", printed.stderr);
     Ok(())
 }
 

@@ -9,7 +9,7 @@ use super::watchers::Watchers;
 use super::{Call, History, Length, Load, LoadOptions, Outcome, Resource, Setup};
 use crate::{Cluster, until, until_more};
 use anyhow::{Context as _, Result, ensure};
-use consistency::workload::grpc_caller::GrpcCaller;
+use consistency::workload::api_caller::ApiCaller;
 use rand::Rng as _;
 use rand::rngs::StdRng;
 use rustix::process::Signal;
@@ -206,7 +206,7 @@ impl ChaosRun {
     /// [`ChaosRun::end_probe`] waits for them.
     pub fn probe(&self, number: usize, timeout: Duration) -> Result<Probe> {
         let pool = Arc::clone(self.load.as_ref().context("the load runs")?.pool());
-        let caller = GrpcCaller { client: self.cluster.client_at(number), timeout };
+        let caller = ApiCaller::new(self.cluster.client_at(number), timeout);
         let reads = pool.current().into_iter().map(|resource| {
             let history = Arc::clone(&self.history);
             let pool = Arc::clone(&pool);

@@ -9,7 +9,7 @@ use anyhow::{Context as _, Result, bail};
 use consistency::checker::invariants::{
     invariant_linearizable, invariant_no_ciphertext_twice, invariant_no_use_after_disable,
 };
-use consistency::workload::grpc_caller::GrpcCaller;
+use consistency::workload::api_caller::ApiCaller;
 use consistency::workload::resource_pool::{Ciphertext, ResourcePool};
 use consistency::{Call, History, Outcome, Record, Reply, Resource};
 use futures::{StreamExt as _, TryStreamExt as _};
@@ -102,7 +102,7 @@ impl ChaosRun {
         };
 
         let history = self.history.with_records(before.map(forget_late_outcome).collect());
-        let callers = [(0, GrpcCaller { client: restored.client_at(0), timeout: TIMEOUT })];
+        let callers = [(0, ApiCaller::new(restored.client_at(0), TIMEOUT))];
         self.runtime.block_on(read_back(load.pool(), &history, &callers, Keys::Used))?;
 
         let describe = |what: String| match Invariant::Linearizable.is_violated_by(&what) {
@@ -131,8 +131,8 @@ impl ChaosRun {
     }
 
     /// One client per node.
-    fn callers(&self) -> Vec<(usize, GrpcCaller)> {
-        let caller = |number| (number, GrpcCaller { client: self.cluster.client_at(number), timeout: TIMEOUT });
+    fn callers(&self) -> Vec<(usize, ApiCaller)> {
+        let caller = |number| (number, ApiCaller::new(self.cluster.client_at(number), TIMEOUT));
         self.running().into_iter().map(caller).collect()
     }
 
@@ -253,7 +253,7 @@ enum Keys {
 }
 
 /// I1: reads every resource at every node. The responses become part of the history.
-async fn read_back(pool: &ResourcePool, history: &History, callers: &[(usize, GrpcCaller)], keys: Keys) -> Result<()> {
+async fn read_back(pool: &ResourcePool, history: &History, callers: &[(usize, ApiCaller)], keys: Keys) -> Result<()> {
     let mut resources: BTreeSet<Resource> = history.records().iter().map(|record| record.resource).collect();
     if keys == Keys::All {
         resources.extend((0..pool.keys()).map(Resource::Key));
@@ -266,7 +266,7 @@ async fn read_back(pool: &ResourcePool, history: &History, callers: &[(usize, Gr
             }
         }
     }
-    let read = |(resource, node, caller, call): (Resource, usize, GrpcCaller, Call)| async move {
+    let read = |(resource, node, caller, call): (Resource, usize, ApiCaller, Call)| async move {
         let pending = history.invoke(history.new_client(), Some(node), resource, call.clone());
         history.end(pending, read_once(&caller, pool, resource, &call).await?);
         anyhow::Ok(())
@@ -275,7 +275,7 @@ async fn read_back(pool: &ResourcePool, history: &History, callers: &[(usize, Gr
 }
 
 /// Makes one final read. A missing response fails the run, but says nothing about the resource.
-async fn read_once(caller: &GrpcCaller, pool: &ResourcePool, resource: Resource, call: &Call) -> Result<Outcome> {
+async fn read_once(caller: &ApiCaller, pool: &ResourcePool, resource: Resource, call: &Call) -> Result<Outcome> {
     match caller.call(pool, resource, call, 0).await {
         Outcome::Unknown(why) | Outcome::Failed(why) => bail!("no response to {call:?} of {resource:?}: {why}"),
         answered @ Outcome::Answered(_) => Ok(answered),
@@ -294,7 +294,7 @@ fn last_reads(resource: Resource) -> Vec<Call> {
 
 /// I4: after enabling all keys, every ciphertext can be decrypted, but not with another encryption context. Returns the
 /// violations. Rejected decryptions are in the history.
-async fn decrypt_all(pool: &ResourcePool, history: &History, callers: &[(usize, GrpcCaller)]) -> Result<Vec<String>> {
+async fn decrypt_all(pool: &ResourcePool, history: &History, callers: &[(usize, ApiCaller)]) -> Result<Vec<String>> {
     let (_, first) = &callers[0];
     for key in 0..pool.keys() {
         for call in [Call::CancelKeyDeletion, Call::EnableKey, Call::DecryptElsewhere] {

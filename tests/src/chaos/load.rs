@@ -7,7 +7,7 @@ use crate::Cluster;
 use anyhow::{Context as _, Result};
 use consistency::History;
 use consistency::workload::TOO_SLOW;
-use consistency::workload::grpc_caller::GrpcCaller;
+use consistency::workload::api_caller::ApiCaller;
 use consistency::workload::resource_pool::{ALIAS_TARGETS, ResourcePool};
 use consistency::workload::worker::Workers;
 use rand::SeedableRng as _;
@@ -51,7 +51,7 @@ impl Load {
     pub async fn start(cluster: &Cluster, options: &LoadOptions, seed: u64, history: Arc<History>) -> Result<Self> {
         let pool = Arc::new(ResourcePool::new(format!("canary-{seed:016x}")));
 
-        let first = GrpcCaller { client: cluster.client(0), timeout: options.timeout };
+        let first = ApiCaller::new(cluster.client(0), options.timeout);
         for target in ALIAS_TARGETS {
             let created = first.create_key(&pool).await.context("a key for the aliases")?;
             anyhow::ensure!(created == target, "the first keys are for aliases");
@@ -65,12 +65,12 @@ impl Load {
             match number % 12 {
                 pinned @ 0..6 => {
                     let node = cluster.pinned_node(pinned);
-                    let caller = GrpcCaller { client: cluster.client_at(node), timeout: options.pinned_timeout };
+                    let caller = ApiCaller::new(cluster.client_at(node), options.pinned_timeout);
                     workers.spawn(caller, Some(node), rng);
                 }
                 10 | 11 => workers.spawn(SdkCaller::new(cluster, number % nodes, options.timeout), None, rng),
                 _ => {
-                    let caller = GrpcCaller { client: cluster.client(number % nodes), timeout: options.timeout };
+                    let caller = ApiCaller::new(cluster.client(number % nodes), options.timeout);
                     workers.spawn(caller, None, rng);
                 }
             }

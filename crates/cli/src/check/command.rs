@@ -27,6 +27,8 @@ const TOOL: Tool = Tool {
 const CALL_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long the last reads wait for the end of an outage.
 const PATIENCE: Duration = Duration::from_secs(30);
+/// A longer run writes a fifth of the events that a Region keeps.
+const EVENT_WARNING_SECONDS: u64 = 600;
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(100);
 const EXIT_VIOLATION: u8 = 3;
 
@@ -56,6 +58,12 @@ async fn check(sandbox: &Sandbox, arguments: &Check) -> Result<Report> {
     let options = set_up(sandbox, &endpoints, arguments.rate).await?;
     ensure!(!sandbox.stop().is_requested(), "interrupted before the load began");
     output::note(&format!("Checking for {} s. Ctrl-C ends the load early.", arguments.seconds));
+    if arguments.seconds > EVENT_WARNING_SECONDS {
+        output::note(
+            "warning: the load writes up to 38 events a second, and a Region keeps 100,000. Undelivered events of this account can be \
+             dropped after 44 minutes, or earlier on a busy cluster. Use an account of its own for a long run.",
+        );
+    }
 
     let urls: Vec<String> = endpoints.into_iter().map(|endpoint| endpoint.url).collect();
     let statistics = RefCell::new(Statistics::new(&urls, arguments.outage_ms));

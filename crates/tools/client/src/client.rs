@@ -134,6 +134,16 @@ impl Client {
         SecretVersionsServiceClient::new(self.transport.clone())
     }
 
+    /// Calls any operation over gRPC. It is for Lockstep's own tools, and not a part of the released API.
+    #[doc(hidden)]
+    pub async fn unary<R: proto::Operation>(&self, request: tonic::Request<R>) -> Result<R::Output, tonic::Status> {
+        let service = proto::json_service(R::SERVICE, R::NAME).expect("an operation has a service");
+        let path = format!("/{}/{}", service.grpc_service, R::NAME).parse().expect("names are ASCII");
+        let mut grpc = tonic::client::Grpc::new(self.transport.clone());
+        grpc.ready().await?;
+        grpc.unary(request, path, tonic_prost::ProstCodec::default()).await.map(tonic::Response::into_inner)
+    }
+
     /// Atomic writes and reads of parameters and secrets.
     pub fn values(&self) -> ValuesServiceClient<Transport> {
         ValuesServiceClient::new(self.transport.clone()).max_decoding_message_size(VALUES_RESPONSE_BYTES_MAX)

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-/// Concurrent clients. The work of a search is exponential in the calls that overlap on one resource.
+/// Concurrent clients that write. The work of a search is exponential in the calls that overlap on one resource.
 pub const CLIENTS: usize = 12;
 /// Names of secrets. They are reused, so that a clean-up finds them without the permission to list all secrets.
 pub const SECRETS: u32 = 24;
@@ -15,6 +15,8 @@ pub(crate) const VALUE_WRITES_PER_SECOND: u32 = 15;
 pub(crate) const WRITE_BURST: u32 = 3;
 /// Pause of a client after a rejection, such as throttling. It leaves the rate to the account's applications.
 pub(crate) const REJECTION_PAUSE: Duration = Duration::from_secs(1);
+/// Deadline of a client that only reads. A paused node then finds reads waiting that began after the others had gone on.
+pub(crate) const READ_DEADLINE: Duration = Duration::from_millis(500);
 /// Rotations of one key. The default quota is 25.
 pub(crate) const ROTATIONS_MAX: u32 = 10;
 

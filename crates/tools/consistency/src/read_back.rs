@@ -42,6 +42,21 @@ impl<C: Caller> Reader<'_, C> {
         for resource in self.pool.close() {
             self.read_back(resource).await?;
         }
+        self.hear_each_endpoint().await
+    }
+
+    /// The other endpoints have served the last reads of one that is down. Nothing is known of what it would serve.
+    async fn hear_each_endpoint(&mut self) -> Result<(), GaveUp> {
+        let deadline = Instant::now() + self.patience;
+        for endpoint in 0..self.callers.len() {
+            while let Outcome::Unknown(cause) = self.send(endpoint, Resource::Key(0), &Call::DescribeKey).await {
+                if Instant::now() >= deadline {
+                    self.pool.give_up(format!("endpoint {} does not respond at the end: {cause}", endpoint + 1));
+                    return Err(GaveUp);
+                }
+                sleep(RETRY_PAUSE).await;
+            }
+        }
         Ok(())
     }
 
@@ -117,14 +132,18 @@ impl<C: Caller> Reader<'_, C> {
             self.turns.extend(0..self.callers.len());
         }
         let endpoint = self.turns.pop_front().expect("a run has an endpoint");
-        sleep(self.interval).await;
-
-        let pending = self.history.invoke(self.history.new_client(), Some(endpoint), resource, call.clone());
-        let outcome = self.callers[endpoint].send(self.pool, resource, call, &mut self.rng).await;
-        self.history.end(pending, outcome.clone());
+        let outcome = self.send(endpoint, resource, call).await;
         if !matches!(outcome, Outcome::Unknown(_)) {
             self.turns.push_back(endpoint);
         }
+        outcome
+    }
+
+    async fn send(&mut self, endpoint: usize, resource: Resource, call: &Call) -> Outcome {
+        sleep(self.interval).await;
+        let pending = self.history.invoke(self.history.new_client(), Some(endpoint), resource, call.clone());
+        let outcome = self.callers[endpoint].send(self.pool, resource, call, &mut self.rng).await;
+        self.history.end(pending, outcome.clone());
         outcome
     }
 }

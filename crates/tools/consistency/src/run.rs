@@ -6,7 +6,7 @@ use crate::checker::incremental::{Checker, Findings};
 use crate::history::{History, Record, Resource};
 use crate::limits::{BATCH_CALLS, CHECK_INTERVAL, CLIENTS, SECRETS};
 use crate::read_back::Reader;
-use crate::workload::grpc_caller::GrpcCaller;
+use crate::workload::api_caller::ApiCaller;
 use crate::workload::names;
 use crate::workload::resource_pool::ResourcePool;
 use crate::workload::worker::{Caller, Workers};
@@ -86,7 +86,7 @@ impl Options {
 /// # Panics
 /// If an option is outside of its range.
 pub async fn run(options: Options, stop: impl Future<Output = ()>, observe: impl FnMut(&Record)) -> Findings {
-    let caller = |client: &Client| GrpcCaller { client: client.clone(), timeout: options.timeout };
+    let caller = |client: &Client| ApiCaller::new(client.clone(), options.timeout).with_both_protocols();
     run_with(options.endpoints.iter().map(caller).collect(), &options, stop, observe).await
 }
 
@@ -105,7 +105,11 @@ pub async fn run_with<C: Caller + Clone>(
     let interval = Duration::from_secs(1) / options.rate;
     let mut rng = StdRng::seed_from_u64(options.seed);
 
-    let mut workers = Workers::new(Arc::clone(&pool), Arc::clone(&history), interval * CLIENTS as u32);
+    let clients = CLIENTS + callers.len();
+    let mut workers = Workers::new(Arc::clone(&pool), Arc::clone(&history), interval * clients as u32);
+    for (endpoint, caller) in callers.iter().enumerate() {
+        workers.spawn_reader(caller.clone(), endpoint, StdRng::from_rng(&mut rng));
+    }
     for (endpoint, caller) in callers.iter().enumerate().cycle().take(CLIENTS) {
         workers.spawn(caller.clone(), Some(endpoint), StdRng::from_rng(&mut rng));
     }

@@ -6,6 +6,7 @@ use super::linear::{self, Counterexample, Verdict};
 use super::sequential::State;
 use crate::history::{Call, Record, Reply, Resource};
 use crate::limits::SEARCH_STEPS_MAX;
+use crate::workload::materials::REPLACED_MATERIAL;
 use serde::Serialize;
 use std::fmt;
 
@@ -65,7 +66,12 @@ impl Violation {
             }
             _ => (Property::Linearizable, "which contradicts the calls before it"),
         };
-        Self::new(property, culprit, reason, recent)
+
+        // Rotations explain only the material of a key, and the other writes only its state.
+        let is_about_material = matches!(culprit.reply(), Some(Reply::Refused(code)) if code == REPLACED_MATERIAL);
+        let mut related = recent.to_vec();
+        related.retain(|record| (record.call == Call::RotateKey) == is_about_material);
+        Self::new(property, culprit, reason, &related)
     }
 
     /// Explains a response about a parameter or secret with all calls on it.
@@ -138,7 +144,7 @@ fn evidence(culprit: &Record, records: &[&Record]) -> Vec<Record> {
     let mut concurrent_writes = Vec::new();
     for &record in records.iter().filter(|record| Some(record.invoked) <= culprit.ended) {
         let is_rejected = matches!(record.reply(), Some(Reply::Refused(_)));
-        let is_write = record.call.changes() && record.call != Call::RotateKey && !is_rejected;
+        let is_write = record.call.changes() && !is_rejected;
         let is_earlier = record.is_answered() && record.ended < Some(culprit.invoked);
         match (is_write, is_earlier) {
             (true, true) => earlier_writes.push(record),

@@ -23,8 +23,8 @@ const ABOUT_STATE: [&str; 8] = [
 /// Errors of a write that has repeatedly lost a race, on a parameter and on a secret.
 const CONTENDED: [&str; 2] = ["TooManyUpdates", "InvalidRequestException"];
 
-/// Returns the outcome for a gRPC status.
-pub(super) fn outcome(pool: &ResourcePool, status: &Status) -> Outcome {
+/// Returns the outcome for a gRPC status. If it `may_be_retry`, an earlier attempt can have taken effect.
+pub(super) fn outcome(pool: &ResourcePool, status: &Status, may_be_retry: bool) -> Outcome {
     let details = status.get_error_details();
     let reason = details.error_info().map(|info| info.reason.clone());
     match (status.code(), reason) {
@@ -33,7 +33,7 @@ pub(super) fn outcome(pool: &ResourcePool, status: &Status) -> Outcome {
             pool.record_defect(format!("{reason}: {}", status.message()));
             unknown(status)
         }
-        (_, Some(reason)) if pool.is_production() => outcome_in_production(pool, status, reason),
+        (_, Some(reason)) if pool.is_production() => outcome_in_production(pool, status, reason, may_be_retry),
         (Code::ResourceExhausted | Code::Unauthenticated, Some(reason)) => Outcome::Failed(reason),
         (_, Some(reason)) if reason == TOO_SLOW => Outcome::Failed(reason),
         (_, Some(reason)) => Outcome::Answered(Reply::Refused(reason)),
@@ -41,7 +41,7 @@ pub(super) fn outcome(pool: &ResourcePool, status: &Status) -> Outcome {
 }
 
 /// In a chaos test, every unexpected error is a violation. In production it can come from a policy or a setting.
-fn outcome_in_production(pool: &ResourcePool, status: &Status, reason: String) -> Outcome {
+fn outcome_in_production(pool: &ResourcePool, status: &Status, reason: String, may_be_retry: bool) -> Outcome {
     if ABOUT_STATE.contains(&reason.as_str()) {
         return Outcome::Answered(Reply::Refused(reason));
     }
@@ -52,7 +52,7 @@ fn outcome_in_production(pool: &ResourcePool, status: &Status, reason: String) -
     }
 
     // A node throttles a retry without knowing whether an earlier attempt has taken effect.
-    if client::was_retried(status) { unknown(status) } else { Outcome::Failed(reason) }
+    if may_be_retry { unknown(status) } else { Outcome::Failed(reason) }
 }
 
 fn unknown(status: &Status) -> Outcome {

@@ -1,9 +1,11 @@
 //! The workload: which calls are made, and how they are sent.
 
+pub mod api_caller;
 mod errors;
 pub mod folder_calls;
-pub mod grpc_caller;
+pub(crate) mod materials;
 pub mod names;
+mod protocol;
 pub mod resource_pool;
 mod rng;
 pub mod worker;

@@ -4,6 +4,7 @@
 //! A chaos test has its own cluster, and keeps everything until its end. In production, the keys are given and never replaced,
 //! writes are rationed, and old resources and ciphertexts are dropped once they are verified.
 
+use super::materials::Materials;
 use super::names::{self, CHAOS_PREFIX};
 use super::rng::weighted;
 use super::write_budget::WriteBudget;
@@ -44,6 +45,7 @@ pub struct ResourcePool {
     /// `None` in a chaos test. Locks are taken in the order `slots`, `production`, `known`.
     production: Option<Mutex<Production>>,
     obstacle: OnceLock<String>,
+    pub(super) materials: Materials,
 }
 
 /// What bounds a run in production.
@@ -149,6 +151,7 @@ impl ResourcePool {
             prefix: CHAOS_PREFIX.to_owned(),
             production: None,
             obstacle: OnceLock::new(),
+            materials: Materials::default(),
         }
     }
 

@@ -5,12 +5,12 @@
 
 use super::resource_pool::{Kind, Plan, ResourcePool};
 use crate::history::{Call, History, Outcome, Resource};
-use crate::limits::REJECTION_PAUSE;
+use crate::limits::{READ_DEADLINE, REJECTION_PAUSE};
 use rand::rngs::StdRng;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::task::{JoinError, JoinSet};
-use tokio::time::{Instant, MissedTickBehavior};
+use tokio::time::{Instant, MissedTickBehavior, timeout};
 use tokio_util::sync::CancellationToken;
 
 /// A way to send calls to a cluster.
@@ -37,6 +37,13 @@ pub struct Workers {
     tasks: JoinSet<()>,
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Role {
+    /// It reads, too.
+    Writer,
+    Reader,
+}
+
 #[derive(Clone)]
 struct Shared {
     pool: Arc<ResourcePool>,
@@ -53,7 +60,12 @@ impl Workers {
 
     /// Starts a client. `node` is the node to which the caller is pinned.
     pub fn spawn(&mut self, caller: impl Caller, node: Option<usize>, rng: StdRng) {
-        self.tasks.spawn(work(self.shared.clone(), caller, node, rng));
+        self.tasks.spawn(work(self.shared.clone(), caller, node, Role::Writer, rng));
+    }
+
+    /// Starts a client that only reads, and soon gives a call up. It looks at a node that is cut off, while the others hang in writes.
+    pub(crate) fn spawn_reader(&mut self, caller: impl Caller, node: usize, rng: StdRng) {
+        self.tasks.spawn(work(self.shared.clone(), caller, Some(node), Role::Reader, rng));
     }
 
     /// Stops the clients after their pending calls.
@@ -69,7 +81,7 @@ impl Workers {
     }
 }
 
-async fn work<C: Caller>(shared: Shared, mut caller: C, node: Option<usize>, mut rng: StdRng) {
+async fn work<C: Caller>(shared: Shared, mut caller: C, node: Option<usize>, role: Role, mut rng: StdRng) {
     let Shared { pool, history, interval, stop } = shared;
     let mut ticks = tokio::time::interval_at(Instant::now() + interval, interval);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -83,12 +95,17 @@ async fn work<C: Caller>(shared: Shared, mut caller: C, node: Option<usize>, mut
             _ = ticks.tick() => {}
         }
 
-        match pool.plan(&mut rng, C::KINDS, only_reads) {
+        match pool.plan(&mut rng, C::KINDS, only_reads || role == Role::Reader) {
             Plan::Wait => {}
             Plan::Create(slot_index, kind) => pool.finish_creation(slot_index, caller.create(&pool, kind).await),
             Plan::Call(slot_index, resource, call) => {
                 let pending = history.invoke(client, node, resource, call.clone());
-                let outcome = caller.send(&pool, resource, &call, &mut rng).await;
+                let sending = caller.send(&pool, resource, &call, &mut rng);
+                let given_up = |_| Outcome::Unknown("the read timed out".to_owned());
+                let outcome = match role {
+                    Role::Writer => sending.await,
+                    Role::Reader => timeout(READ_DEADLINE, sending).await.unwrap_or_else(given_up),
+                };
                 only_reads = matches!(outcome, Outcome::Unknown(_));
                 if only_reads {
                     client = history.new_client();

@@ -1,7 +1,7 @@
 //! The outcomes of errors in production, through the real client and a scripted server.
 
 use client::Client;
-use consistency::workload::grpc_caller::GrpcCaller;
+use consistency::workload::api_caller::ApiCaller;
 use consistency::workload::resource_pool::ResourcePool;
 use consistency::{Call, Resource};
 use std::collections::HashMap;
@@ -42,7 +42,7 @@ async fn only_an_error_about_the_resource_is_evidence() {
         tokio::spawn(serve(listener, errors));
 
         let client = Client::builder("us-east-1").endpoint(endpoint).credentials("id", "secret").build().unwrap();
-        let caller = GrpcCaller { client, timeout: Duration::from_secs(60) };
+        let caller = ApiCaller::new(client, Duration::from_secs(60));
         let pool = ResourcePool::for_production("test", &[], "values");
         let outcome = caller.call(&pool, Resource::Parameter(0), &Call::DeleteParameter, 0).await;
         assert_eq!(outcome.to_string(), expected);

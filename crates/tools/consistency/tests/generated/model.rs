@@ -14,6 +14,7 @@ use tokio::time::{Instant, sleep};
 pub const TIMEOUT: Duration = Duration::from_secs(5);
 /// Bugs begin after this time.
 const HEALTHY_TIME: Duration = Duration::from_secs(20);
+const CUT_OFF_TIME: Duration = Duration::from_secs(4);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Fault {
@@ -22,6 +23,10 @@ pub enum Fault {
     Unreliable,
     /// No response any more.
     Down,
+    /// No response any more at one endpoint.
+    EndpointDown,
+    /// For four seconds, one endpoint serves reads from before, and its writes hang.
+    CutOffLeader,
     /// Every PutSecretValue is throttled.
     NoSecretWrites,
     /// One GetParameter returns the response to a much earlier one.
@@ -39,6 +44,8 @@ pub enum Fault {
 #[derive(Clone)]
 pub struct Model {
     fault: Fault,
+    /// True for the endpoint that the faults of one endpoint hit.
+    is_victim: bool,
     begun: Instant,
     tables: Arc<Mutex<Tables>>,
 }
@@ -47,6 +54,8 @@ pub struct Model {
 pub struct Tables {
     pub states: BTreeMap<Resource, State>,
     pub never_decrypted: BTreeSet<Vec<u8>>,
+    /// The states when the leader was cut off.
+    frozen: Option<BTreeMap<Resource, State>>,
     discarded: BTreeSet<Resource>,
     first_reads: BTreeMap<Resource, (Instant, Reply)>,
     encryptions: u64,
@@ -56,7 +65,26 @@ pub struct Tables {
 
 impl Model {
     pub fn new(fault: Fault) -> Self {
-        Self { fault, begun: Instant::now(), tables: Arc::default() }
+        Self { fault, is_victim: false, begun: Instant::now(), tables: Arc::default() }
+    }
+
+    pub fn endpoints(&self) -> Vec<Self> {
+        vec![self.clone(), self.clone(), Self { is_victim: true, ..self.clone() }]
+    }
+
+    fn is_cut_off(&self) -> bool {
+        self.is_victim && self.has_bug(Fault::CutOffLeader) && self.begun.elapsed() < HEALTHY_TIME + CUT_OFF_TIME
+    }
+
+    async fn respond_cut_off(&self, resource: Resource, call: &Call) -> Outcome {
+        if call.changes() {
+            sleep(TIMEOUT).await;
+            return Outcome::Unknown("no response".to_owned());
+        }
+        let mut tables = self.tables();
+        let states = tables.states.clone();
+        let state = tables.frozen.get_or_insert(states).get(&resource).cloned();
+        Outcome::Answered(state.unwrap_or_else(|| State::first(resource)).apply(call).0)
     }
 
     pub fn tables(&self) -> MutexGuard<'_, Tables> {
@@ -68,7 +96,9 @@ impl Model {
     }
 
     fn is_down(&self) -> bool {
-        self.has_bug(Fault::Down) || (self.fault == Fault::Unreliable && self.begun.elapsed().as_secs() % 20 >= 18)
+        self.has_bug(Fault::Down)
+            || (self.is_victim && self.has_bug(Fault::EndpointDown))
+            || (self.fault == Fault::Unreliable && self.begun.elapsed().as_secs() % 20 >= 18)
     }
 
     fn apply(&self, resource: Resource, call: &Call) -> Reply {
@@ -156,6 +186,9 @@ impl Model {
 
 impl Caller for Model {
     async fn send(&mut self, pool: &ResourcePool, resource: Resource, call: &Call, rng: &mut StdRng) -> Outcome {
+        if self.is_cut_off() {
+            return self.respond_cut_off(resource, call).await;
+        }
         let is_unreliable = self.fault == Fault::Unreliable;
         if self.is_down() || (is_unreliable && call.changes() && rng.random_ratio(1, 50)) {
             return self.time_out(resource, call.clone(), rng).await;

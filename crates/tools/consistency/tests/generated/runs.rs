@@ -23,7 +23,7 @@ fn options(seed: u64) -> Options {
 
 async fn run(model: &Model, options: &Options, seconds: u64, observe: impl FnMut(&Record)) -> Findings {
     let stop = tokio::time::sleep(Duration::from_secs(seconds));
-    consistency::run_with(vec![model.clone(); 3], options, stop, observe).await
+    consistency::run_with(model.endpoints(), options, stop, observe).await
 }
 
 #[tokio::test(start_paused = true)]
@@ -58,10 +58,19 @@ async fn each_bug_is_reported_with_the_calls_that_show_it() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_leader_that_is_cut_off_is_found_although_its_writers_hang() {
+    for seed in seed()..seed() + 10 {
+        let findings = run(&Model::new(Fault::CutOffLeader), &options(seed), 25, |_| {}).await;
+        assert_eq!(findings.verdict(), Verdict::Violation, "seed {seed}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn an_incomplete_check_is_undecided() {
     for (fault, seconds, reason) in [
         (Fault::None, 0, "a verdict needs 100"),
         (Fault::Down, 30, "failed to read everything back"),
+        (Fault::EndpointDown, 30, "endpoint 3 does not respond at the end"),
         (Fault::NoSecretWrites, 10, "no PutSecretValue succeeded"),
     ] {
         let findings = run(&Model::new(fault), &options(seed()), seconds, |_| {}).await;

@@ -1,8 +1,10 @@
-//! The load's gRPC calls. Their responses are converted to the model of a resource.
+//! The load's calls of the API. Their responses are converted to the model of a resource.
 //!
 //! A wrong response becomes `Reply::Refused` with a sentence for a code, which the linearizability check rejects.
 
 use super::errors::outcome;
+use super::materials::REPLACED_MATERIAL;
+use super::protocol::Protocol;
 use super::resource_pool::{Ciphertext, Kind, PARAMETER_VERSIONS, ResourcePool};
 use super::worker::Caller;
 use super::{folder_calls, names};
@@ -22,34 +24,42 @@ use proto::ssm::v1::{
     DeleteParameterRequest, GetParameterHistoryRequest, GetParameterHistoryResponse, GetParameterRequest,
     GetParameterResponse, ParameterType, PutParameterRequest,
 };
-use proto::{Encoded, Model};
+use proto::values::v1::{GetValuesRequest, WriteValuesRequest};
+use proto::{Encoded, Model, Operation};
 use rand::Rng as _;
 use rand::rngs::StdRng;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::time::Duration;
-use tonic::{Code, Request, Status};
+use tonic::{Code, Status};
 
 /// The shortest deletion window, in days.
 const DELETION_WINDOW_DAYS: i32 = 7;
 
-/// Calls through a gRPC client.
+/// Calls through a client.
 #[derive(Clone)]
-pub struct GrpcCaller {
-    /// The client.
-    pub client: Client,
+pub struct ApiCaller {
+    client: Client,
     /// Timeout of a call. After it the outcome is unknown.
-    pub timeout: Duration,
+    timeout: Duration,
+    protocol: Protocol,
+    /// True if each call of a worker chooses its protocol.
+    mixes_protocols: bool,
 }
 
 type CallResult = Result<Reply, Status>;
 
-impl Caller for GrpcCaller {
+impl Caller for ApiCaller {
     async fn send(&mut self, pool: &ResourcePool, resource: Resource, call: &Call, rng: &mut StdRng) -> Outcome {
+        if self.mixes_protocols {
+            self.protocol = if rng.random() { Protocol::AwsJson } else { Protocol::Grpc };
+        }
         self.call(pool, resource, call, rng.random()).await
     }
 
     async fn create(&mut self, pool: &ResourcePool, kind: Kind) -> Option<Resource> {
+        // The errors below are those of gRPC.
+        self.protocol = Protocol::Grpc;
         if kind == Kind::Key {
             return self.create_key(pool).await.ok().map(Resource::Key);
         }
@@ -66,7 +76,9 @@ impl Caller for GrpcCaller {
         // If a very late creation has brought the name's previous secret back, the name stays out of use.
         if pool.is_production() && status.code() != Code::AlreadyExists {
             pool.record_secret(number, None);
-            if outcome(pool, &status) == Outcome::Failed("LimitExceededException".to_owned()) {
+            if outcome(pool, &status, client::was_retried(&status))
+                == Outcome::Failed("LimitExceededException".to_owned())
+            {
                 pool.give_up(format!("failed to create a secret: {}", status.message()));
             }
         }
@@ -74,11 +86,19 @@ impl Caller for GrpcCaller {
     }
 }
 
-impl GrpcCaller {
-    fn with_timeout<T>(&self, message: T) -> Request<T> {
-        let mut request = Request::new(message);
-        request.set_timeout(self.timeout);
-        request
+impl ApiCaller {
+    /// A caller that uses gRPC.
+    pub fn new(client: Client, timeout: Duration) -> Self {
+        Self { client, timeout, protocol: Protocol::Grpc, mixes_protocols: false }
+    }
+
+    /// Sends half of the calls by AWS's protocol.
+    pub(crate) fn with_both_protocols(self) -> Self {
+        Self { mixes_protocols: true, ..self }
+    }
+
+    async fn request<R: Operation>(&self, message: R) -> Result<R::Output, Status> {
+        self.protocol.send(&self.client, self.timeout, message).await
     }
 
     /// Makes a call. `chance` is a random number that selects the plaintext or ciphertext.
@@ -95,14 +115,18 @@ impl GrpcCaller {
         // The client has its own deadline. This one only prevents that the run hangs.
         match tokio::time::timeout(self.timeout * 2, pending).await {
             Ok(Ok(response)) => Outcome::Answered(response),
-            Ok(Err(status)) => outcome(pool, &status),
+            Ok(Err(status)) => {
+                // In AWS's protocol, the client does not tell whether it has retried.
+                let is_aws_write = self.protocol == Protocol::AwsJson && call.changes();
+                outcome(pool, &status, is_aws_write || client::was_retried(&status))
+            }
             Err(_) => Outcome::Unknown("the call timed out".to_owned()),
         }
     }
 
     /// Creates a key and returns its number.
     pub async fn create_key(&self, pool: &ResourcePool) -> Result<u32, Status> {
-        let created = self.client.kms().create_key(self.with_timeout(CreateKeyRequest::default())).await?.into_inner();
+        let created = self.request(CreateKeyRequest::default()).await?;
         let id = created.key_metadata.and_then(|metadata| metadata.key_id);
         Ok(pool.add_key(id.ok_or_else(|| Status::data_loss("a key without an id"))?))
     }
@@ -117,30 +141,35 @@ impl GrpcCaller {
             kms_key_id: pool.value_key(),
             ..Default::default()
         };
-        let created = self.client.secrets_manager().create_secret(self.with_timeout(request)).await?;
-        created.into_inner().arn.ok_or_else(|| Status::data_loss("a secret without an ARN"))
+        let created = self.request(request).await?;
+        created.arn.ok_or_else(|| Status::data_loss("a secret without an ARN"))
     }
 
     async fn call_key(&self, pool: &ResourcePool, number: u32, call: &Call, chance: u32) -> CallResult {
-        let mut kms = self.client.kms();
         let key_id = Some(pool.key_id(number));
+        let start = pool.materials.begin(number);
         match call {
             Call::DescribeKey => {
-                let described =
-                    kms.describe_key(self.with_timeout(DescribeKeyRequest { key_id, ..Default::default() })).await?;
-                return Ok(state_of(&described.into_inner()));
+                let described = self.request(DescribeKeyRequest { key_id, ..Default::default() }).await?;
+                let material = described.key_metadata.as_ref().and_then(|key| key.current_key_material_id.as_deref());
+                // A chaos test also restores backups, which undoes rotations.
+                if pool.is_production() && material.is_some_and(|id| !pool.materials.described(start, id)) {
+                    return Ok(Reply::Refused(REPLACED_MATERIAL.to_owned()));
+                }
+                return Ok(state_of(&described));
             }
-            Call::EnableKey => drop(kms.enable_key(self.with_timeout(EnableKeyRequest { key_id })).await?),
-            Call::DisableKey => drop(kms.disable_key(self.with_timeout(DisableKeyRequest { key_id })).await?),
+            Call::EnableKey => drop(self.request(EnableKeyRequest { key_id }).await?),
+            Call::DisableKey => drop(self.request(DisableKeyRequest { key_id }).await?),
             Call::ScheduleKeyDeletion => {
                 let request = ScheduleKeyDeletionRequest { key_id, pending_window_in_days: Some(DELETION_WINDOW_DAYS) };
-                kms.schedule_key_deletion(self.with_timeout(request)).await?;
+                self.request(request).await?;
             }
             Call::CancelKeyDeletion => {
-                kms.cancel_key_deletion(self.with_timeout(CancelKeyDeletionRequest { key_id })).await?;
+                self.request(CancelKeyDeletionRequest { key_id }).await?;
             }
             Call::RotateKey => {
-                kms.rotate_key_on_demand(self.with_timeout(RotateKeyOnDemandRequest { key_id })).await?;
+                self.request(RotateKeyOnDemandRequest { key_id }).await?;
+                pool.materials.rotated(start);
             }
             _ => return self.use_key(pool, number, call, chance).await,
         }
@@ -172,7 +201,7 @@ impl GrpcCaller {
             encryption_context: context(key),
             ..Default::default()
         };
-        let response = self.client.kms().encrypt(self.with_timeout(request)).await?.into_inner();
+        let response = self.request(request).await?;
         let blob = response.ciphertext_blob.ok_or_else(|| Status::data_loss("no ciphertext"))?;
         pool.add_ciphertext(Ciphertext { key, blob, plaintext });
         Ok(Reply::Done)
@@ -185,7 +214,7 @@ impl GrpcCaller {
             ..Default::default()
         };
         request.set_key_spec(DataKeySpec::Aes256);
-        let response = self.client.kms().generate_data_key(self.with_timeout(request)).await?.into_inner();
+        let response = self.request(request).await?;
         let (Some(blob), Some(plaintext)) = (response.ciphertext_blob, response.plaintext) else {
             return Err(Status::data_loss("half a data key"));
         };
@@ -200,7 +229,7 @@ impl GrpcCaller {
             encryption_context: context(ciphertext.key),
             ..Default::default()
         };
-        let response = self.client.kms().decrypt(self.with_timeout(request)).await?.into_inner();
+        let response = self.request(request).await?;
         if response.plaintext.as_deref() == Some(&ciphertext.plaintext[..]) {
             pool.mark_decrypted(ciphertext, response.key_material_id.unwrap_or_default());
             Ok(Reply::Done)
@@ -217,27 +246,26 @@ impl GrpcCaller {
             key_id: Some(key_id),
             ..Default::default()
         };
-        self.client.kms().decrypt(self.with_timeout(request)).await.map(|_| Reply::Done)
+        self.request(request).await.map(|_| Reply::Done)
     }
 
     async fn call_alias(&self, pool: &ResourcePool, number: u32, call: &Call) -> CallResult {
-        let mut kms = self.client.kms();
         let alias_name = Some(names::alias(pool.prefix(), number));
         match call {
             Call::CreateAlias(to) => {
                 let target_key_id = Some(pool.key_id(*to));
-                kms.create_alias(self.with_timeout(CreateAliasRequest { alias_name, target_key_id })).await?;
+                self.request(CreateAliasRequest { alias_name, target_key_id }).await?;
             }
             Call::UpdateAlias(to) => {
                 let target_key_id = Some(pool.key_id(*to));
-                kms.update_alias(self.with_timeout(UpdateAliasRequest { alias_name, target_key_id })).await?;
+                self.request(UpdateAliasRequest { alias_name, target_key_id }).await?;
             }
             Call::DeleteAlias => {
-                kms.delete_alias(self.with_timeout(DeleteAliasRequest { alias_name })).await?;
+                self.request(DeleteAliasRequest { alias_name }).await?;
             }
             _ => {
                 let request = DescribeKeyRequest { key_id: alias_name, ..Default::default() };
-                let response = kms.describe_key(self.with_timeout(request)).await?.into_inner();
+                let response = self.request(request).await?;
                 let id = response.key_metadata.and_then(|metadata| metadata.key_id).unwrap_or_default();
                 return Ok(match pool.key_number(&id) {
                     Some(number) => Reply::Target(number),
@@ -249,7 +277,6 @@ impl GrpcCaller {
     }
 
     async fn call_parameter(&self, pool: &ResourcePool, number: u32, call: &Call) -> CallResult {
-        let mut ssm = self.client.ssm();
         let name = Some(names::parameter(pool.prefix(), number));
         let with_decryption = Some(true);
         Ok(match call {
@@ -262,33 +289,32 @@ impl GrpcCaller {
                     false => ParameterType::String,
                 });
                 request.key_id = pool.value_key().filter(|_| names::is_secure(number));
-                let version = ssm.put_parameter(self.with_timeout(request)).await?.into_inner().version;
+                let version = self.request(request).await?.version;
                 Reply::Version(version.and_then(|version| version.try_into().ok()).unwrap_or_default())
             }
             Call::GetParameter => {
                 let request = GetParameterRequest { name, with_decryption };
-                value_of(pool, number, ssm.get_parameter(self.with_timeout(request)).await?.into_inner())
+                value_of(pool, number, self.request(request).await?)
             }
             Call::GetParameterHistory => {
                 let request =
                     GetParameterHistoryRequest { name, with_decryption, max_results: Some(50), next_token: None };
-                let history = ssm.get_parameter_history(self.with_timeout(request)).await?.into_inner();
+                let history = self.request(request).await?;
                 check_version_quota(pool, &history)?;
                 values_of(pool, number, history)
             }
             _ => {
-                ssm.delete_parameter(self.with_timeout(DeleteParameterRequest { name })).await?;
+                self.request(DeleteParameterRequest { name }).await?;
                 Reply::Done
             }
         })
     }
 
     async fn call_secret(&self, pool: &ResourcePool, number: u32, call: &Call) -> CallResult {
-        let mut secrets = self.client.secrets_manager();
         let secret_id = Some(pool.secret_id(number));
         let get = |stage: &str| {
             let version_stage = Some(stage.to_owned());
-            self.with_timeout(GetSecretValueRequest { secret_id: secret_id.clone(), version_stage, version_id: None })
+            self.request(GetSecretValueRequest { secret_id: secret_id.clone(), version_stage, version_id: None })
         };
         Ok(match *call {
             Call::PutSecretValue(version) => {
@@ -298,15 +324,11 @@ impl GrpcCaller {
                     secret_string: Some(names::secret_value(pool, version)),
                     ..Default::default()
                 };
-                secrets.put_secret_value(self.with_timeout(request)).await?;
+                self.request(request).await?;
                 Reply::Done
             }
-            Call::GetCurrent => {
-                version_of(pool, number, secrets.get_secret_value(get("AWSCURRENT")).await?.into_inner())
-            }
-            Call::GetPrevious => {
-                version_of(pool, number, secrets.get_secret_value(get("AWSPREVIOUS")).await?.into_inner())
-            }
+            Call::GetCurrent => version_of(pool, number, get("AWSCURRENT").await?),
+            Call::GetPrevious => version_of(pool, number, get("AWSPREVIOUS").await?),
             Call::MoveCurrent { from, to } => {
                 let request = UpdateSecretVersionStageRequest {
                     secret_id,
@@ -314,7 +336,7 @@ impl GrpcCaller {
                     remove_from_version_id: Some(names::token(number, from)),
                     move_to_version_id: Some(names::token(number, to)),
                 };
-                secrets.update_secret_version_stage(self.with_timeout(request)).await?;
+                self.request(request).await?;
                 Reply::Done
             }
             Call::ListVersions => {
@@ -324,7 +346,7 @@ impl GrpcCaller {
                     max_results: Some(100),
                     next_token: None,
                 };
-                versions_of(number, &secrets.list_secret_version_ids(self.with_timeout(request)).await?.into_inner())
+                versions_of(number, &self.request(request).await?)
             }
             Call::Discard(_) => {
                 let request = DeleteSecretRequest {
@@ -332,26 +354,22 @@ impl GrpcCaller {
                     force_delete_without_recovery: Some(true),
                     recovery_window_in_days: None,
                 };
-                secrets.delete_secret(self.with_timeout(request)).await?;
+                self.request(request).await?;
                 Reply::Done
             }
             _ => {
                 let request = DescribeSecretRequest { secret_id };
-                stages_of(number, &secrets.describe_secret(self.with_timeout(request)).await?.into_inner())
+                stages_of(number, &self.request(request).await?)
             }
         })
     }
 
     async fn call_folder(&self, pool: &ResourcePool, number: u32, call: &Call) -> CallResult {
         let (_, operation, body) = folder_calls::request(pool, number, call);
-        let mut values = self.client.values();
         let response = match operation {
-            "WriteValues" => Encoded::of(values.write_values(self.with_timeout(message(&body))).await?.get_ref()),
-            "GetValues" => Encoded::of(values.get_values(self.with_timeout(message(&body))).await?.get_ref()),
-            _ => {
-                let request = self.with_timeout(message(&body));
-                Encoded::of(self.client.ssm().put_parameter(request).await?.get_ref())
-            }
+            "WriteValues" => Encoded::of(&self.request(message::<WriteValuesRequest>(&body)).await?),
+            "GetValues" => Encoded::of(&self.request(message::<GetValuesRequest>(&body)).await?),
+            _ => Encoded::of(&self.request(message::<PutParameterRequest>(&body)).await?),
         };
         let response = serde_json::from_slice(&response.json()).expect("a message is written as JSON");
         Ok(folder_calls::reply(pool, number, call, &response))
