@@ -85,7 +85,8 @@ pub(super) async fn removed_node(mut sites: Sites) -> Result<()> {
 
     until("the removal", TIMEOUT, || sites.cluster.operator(NORTH, &["remove", &id]).ok())?;
     // Its previous id may leave a moment later.
-    until("a complete merge", TIMEOUT, || sites.merge().ok()?.leaves(&[]).ok())
+    let merge = || sites.merge()?.leaves(&[]);
+    until("a complete merge", TIMEOUT, || merge().ok()).or_else(|_| merge())
 }
 
 /// Runs the nodes with clocks that are ten minutes fast, and corrects them. The cluster's time then stands still.
