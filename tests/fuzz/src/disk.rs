@@ -27,12 +27,14 @@ pub(crate) fn run(input: &[u8]) {
     match input {
         [b'v', kind, place, changes @ ..] => check_value(KINDS[usize::from(*kind) % KINDS.len()], *place, changes),
         [b'f', changes @ ..] => {
-            let database = database();
-            database.check_snapshot(&changed(&database.stored, changes));
+            let mut database = database();
+            let stored = changed(&database.stored, changes);
+            database.check_snapshot(&stored);
         }
         [b'c', numbers @ ..] => {
-            let database = database();
-            database.check_snapshot(&with_chunks(&database.stored, numbers));
+            let mut database = database();
+            let stored = with_chunks(&database.stored, numbers);
+            database.check_snapshot(&stored);
         }
         _ => {}
     }
@@ -77,11 +79,16 @@ impl Database {
         Self { directory, snapshot_path, stored, plaintext }
     }
 
-    /// Checks that a changed file is reported as damage, and that no wrong byte is read before.
-    fn check_snapshot(&self, stored: &[u8]) {
+    /// Checks that a changed file is discarded or reported as damage, and that no wrong byte is read before.
+    fn check_snapshot(&mut self, stored: &[u8]) {
         std::fs::write(&self.snapshot_path, stored).expect("there is space");
         let mut received = Vec::new();
+        let mut is_discarded = false;
         let outcome = open(&self.directory).and_then(|engine| {
+            is_discarded = engine.current_snapshot()?.is_none();
+            if is_discarded {
+                return Ok(());
+            }
             read_snapshot(&engine, &mut received)?;
             assert!(received == self.plaintext, "a snapshot ends early without an error");
             engine.scrub(&|| false)
@@ -89,9 +96,14 @@ impl Database {
 
         assert!(self.plaintext.starts_with(&received), "a peer gets a wrong piece");
         if stored == self.stored {
-            assert_eq!(outcome, Ok(()));
+            assert_eq!((outcome, is_discarded), (Ok(()), false));
         } else {
-            assert!(matches!(outcome, Err(StoreError::Damaged { .. })), "a changed file gives {outcome:?}");
+            assert!(
+                is_discarded || matches!(outcome, Err(StoreError::Damaged { .. })),
+                "a changed file gives {outcome:?}"
+            );
+            // The engine has forgotten the snapshot.
+            *self = Self::create();
         }
     }
 }
