@@ -41,7 +41,7 @@ async fn a_runaway_account_is_throttled_found_suspended_and_cleaned_up() -> Resu
     let (key, secret) = cluster.credential_of(RUNAWAY)?;
     let runaway = JsonClient::new(&cluster.zones()[1].endpoint, cluster.region(), (&key, &secret));
 
-    flood_the_audit_trail(&runaway).await?;
+    flood_the_audit_trail(&runaway, &create_key(&runaway).await?).await?;
     logs(&cluster, SMALLEST, "they exceed their share")?;
     fill_the_log(&runaway).await?;
     let stored = grow_until_rejected(&runaway).await?;
@@ -82,11 +82,16 @@ async fn a_large_steady_account_changes_its_passwords_beside_a_runaway() -> Resu
     let disks = scratch();
     let cluster = start_on_small_disks(disks.path(), [DISK_MEBIBYTES[SMALLEST]; 3])?;
     let steady = client(&cluster, 0);
-    store(&steady, capacity(&cluster)? / 5 * 3).await?;
+    let empty_capacity = capacity(&cluster)?;
+    store(&steady, empty_capacity / 5 * 3).await?;
 
     let (key, secret) = cluster.credential_of(RUNAWAY)?;
     let runaway = JsonClient::new(&cluster.zones()[1].endpoint, cluster.region(), (&key, &secret));
+    // A rejected account can still use its keys.
+    let key = create_key(&runaway).await?;
     grow_until_rejected(&runaway).await?;
+    flood_the_audit_trail(&runaway, &key).await?;
+    until("the records give way", SOON, || (capacity(&cluster).ok()? > empty_capacity / 5 * 4).then_some(()))?;
     change_passwords(&steady).await?;
     for number in cluster.members() {
         reports(&cluster, number, "low_space", RUNAWAY)?;
@@ -119,7 +124,7 @@ async fn audit_records_leave_room_on_a_disk_that_just_holds_them() -> Result<()>
     store(&reader, 2 << 20).await?;
 
     while !cluster.members().all(|number| log(&cluster, number).contains("they exceed their share")) {
-        flood_the_audit_trail(&reader).await?;
+        flood_the_audit_trail(&reader, &create_key(&reader).await?).await?;
     }
     change_passwords(&reader).await?;
     ensure!(capacity(&cluster)? > 4 << 20, "the records have left a capacity of {}", capacity(&cluster)?);
@@ -168,9 +173,12 @@ fn restart(cluster: &mut Cluster) -> Result<()> {
     cluster.make_leader(0)
 }
 
+async fn create_key(client: &JsonClient) -> Result<Value> {
+    call(client, "kms", "CreateKey", json!({})).await
+}
+
 /// Makes more records than a quarter of the smallest disk holds.
-async fn flood_the_audit_trail(runaway: &JsonClient) -> Result<()> {
-    let key = call(runaway, "kms", "CreateKey", json!({})).await?;
+async fn flood_the_audit_trail(runaway: &JsonClient, key: &Value) -> Result<()> {
     for _ in 0..700 {
         let noise: String = std::iter::repeat_with(token).take(1_200).collect();
         let body =

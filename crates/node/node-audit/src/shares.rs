@@ -54,6 +54,7 @@ impl Sharing {
         let audit = self.member.audit.clone();
         let config = self.config.get();
         let capacity = audit.run(move |archive| Ok(capacity(archive, &config.limits))).await.map_err(audit.failed())?;
+        let capacity = capacity.min(audit.room.load(Ordering::Relaxed).max(limits::AUDIT_SMALL_DISK_BYTES_MIN));
         audit.archive.set_capacity(capacity);
         let bytes = audit.run(|archive| Ok(archive.bytes())).await.map_err(audit.failed())?;
         audit.measured_bytes.store(bytes, Ordering::Relaxed);

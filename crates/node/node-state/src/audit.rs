@@ -37,6 +37,8 @@ pub struct Audit {
     status: Mutex<Option<AuditStatus>>,
     /// The size of the trails, as last measured.
     pub measured_bytes: AtomicU64,
+    /// What the accounts' data leaves for the trails on this disk, in bytes.
+    pub room: AtomicU64,
     sources: Mutex<Vec<Weak<NodeId>>>,
 }
 
@@ -69,6 +71,7 @@ impl Audit {
             ended,
             status: Mutex::default(),
             measured_bytes: AtomicU64::new(0),
+            room: AtomicU64::new(u64::MAX),
             sources: Mutex::default(),
         }))
     }

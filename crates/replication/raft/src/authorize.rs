@@ -65,7 +65,7 @@ impl Node {
         let from = checked.map_err(|rejection| report_rejection(rejection, status, header))?;
 
         let is_unchecked = || header.is_some_and(|header| header.is_unchecked);
-        if call != CallKind::Recall && (self.connections.unchecked.holds_back_call_of(from.0) || is_unchecked()) {
+        if call != CallKind::Recall && (self.connections.unchecked.holds_back_call_of(from.0, call) || is_unchecked()) {
             return Err(Status::unavailable("the two nodes have not compared their histories yet"));
         }
         Ok(from)

@@ -225,9 +225,9 @@ async fn finish_rollback_check(
     observed: watch::Receiver<Observed>,
     stopping: CancellationToken,
 ) {
-    let is_member = |peer: &Member| observed.borrow().members.contains_key(&peer.node_id);
+    let current = |peer: &Member| observed.borrow().members.get(&peer.node_id).cloned();
     let is_leading = || observed.borrow().role == Role::Leader;
-    let check = rollback_check::retry_until_all_respond(&connections, silent, is_member, is_leading, &log);
+    let check = rollback_check::retry_until_all_respond(&connections, silent, current, is_leading, &log);
     let result = tokio::select! {
         result = check => result,
         () = stopping.cancelled() => return,

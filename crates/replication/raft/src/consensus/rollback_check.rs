@@ -159,17 +159,17 @@ pub(super) fn judge(
     Ok(fits)
 }
 
-/// Asks these peers until each fits or has left the membership.
+/// Asks these peers until each fits or has left the membership. `current` returns a member with its present address.
 pub(super) async fn retry_until_all_respond(
     connections: &PeerConnections,
     mut peers: Vec<Member>,
-    is_member: impl Fn(&Member) -> bool,
+    current: impl Fn(&Member) -> Option<Member>,
     is_leading: impl Fn() -> bool,
     log: &Log,
 ) -> Result<(), CheckError> {
     while !peers.is_empty() {
         let _ = timeout(ROLLBACK_CHECK_INTERVAL, connections.unchecked.has_called.notified()).await;
-        peers.retain(&is_member);
+        peers = peers.iter().filter_map(&current).collect();
         peers = ask(connections, peers, Duration::ZERO, &is_leading, log).await?;
     }
     Ok(())

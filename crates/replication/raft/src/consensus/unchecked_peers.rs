@@ -3,6 +3,7 @@
 //! Reverted nodes hand out the same log ids again, so Raft would join their log and that of a node that hung meanwhile. Every revert
 //! has a start. So no two nodes exchange entries, votes or read indexes before they have compared their histories.
 
+use crate::authorize::CallKind;
 use crate::limits::ROLLBACK_CHECK_TIME_MAX;
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -20,9 +21,9 @@ pub(crate) struct UncheckedPeers {
 #[derive(Clone, Copy)]
 enum State {
     Silent,
-    /// It reaches this node. If this node cannot reach it, it may have moved, and only its entries would tell the address.
+    /// It has reached this node. If this node cannot reach it, it may have moved, and only its entries would tell the address.
     Calling {
-        admitted_at: Instant,
+        may_lead_at: Instant,
     },
     /// Its history does not fit.
     Barred,
@@ -41,22 +42,24 @@ impl UncheckedPeers {
         }
     }
 
-    /// True if calls to and from this peer have to wait.
+    /// True if calls to this peer have to wait.
     pub(crate) fn holds_back(&self, peer: u64) -> bool {
-        match self.lock().get(&peer) {
-            None => false,
-            Some(State::Calling { admitted_at }) => Instant::now() < *admitted_at,
-            Some(State::Silent | State::Barred) => true,
-        }
+        self.lock().contains_key(&peer)
     }
 
-    /// Like [`Self::holds_back`], for a call that has arrived.
-    pub(crate) fn holds_back_call_of(&self, peer: u64) -> bool {
-        if let Some(state @ State::Silent) = self.lock().get_mut(&peer) {
-            *state = State::Calling { admitted_at: Instant::now() + ROLLBACK_CHECK_TIME_MAX };
-            self.has_called.notify_one();
+    /// True if a call of this peer has to wait.
+    pub(crate) fn holds_back_call_of(&self, peer: u64, call: CallKind) -> bool {
+        let mut peers = self.lock();
+        let Some(state) = peers.get_mut(&peer) else { return false };
+        match *state {
+            State::Silent => {
+                *state = State::Calling { may_lead_at: Instant::now() + ROLLBACK_CHECK_TIME_MAX };
+                self.has_called.notify_one();
+                true
+            }
+            State::Calling { may_lead_at } => call != CallKind::Consensus || Instant::now() < may_lead_at,
+            State::Barred => true,
         }
-        self.holds_back(peer)
     }
 
     fn lock(&self) -> MutexGuard<'_, BTreeMap<u64, State>> {
@@ -69,17 +72,19 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn a_peer_waits_for_the_comparison_unless_only_its_own_calls_arrive() {
+    async fn a_peer_gets_nothing_before_the_comparison_but_may_lead() {
         let [compared, moved, parted, down] = [1, 2, 3, 4];
         let peers = UncheckedPeers::default();
         (1..=4).for_each(|peer| peers.note_silence(peer));
-        assert!([compared, moved, parted].iter().all(|peer| peers.holds_back_call_of(*peer)));
+        assert!([compared, moved, parted].iter().all(|peer| peers.holds_back_call_of(*peer, CallKind::Consensus)));
 
         peers.note_comparison(compared, true);
         peers.note_comparison(parted, false);
         assert!(!peers.holds_back(compared) && peers.holds_back(moved));
 
         tokio::time::sleep(ROLLBACK_CHECK_TIME_MAX).await;
-        assert!(!peers.holds_back_call_of(moved) && peers.holds_back_call_of(parted) && peers.holds_back(down));
+        assert!(!peers.holds_back_call_of(moved, CallKind::Consensus));
+        assert!(peers.holds_back_call_of(moved, CallKind::Service) && peers.holds_back(moved));
+        assert!(peers.holds_back_call_of(parted, CallKind::Consensus) && peers.holds_back(down));
     }
 }

@@ -24,6 +24,12 @@ pub(super) fn is_low(capacity: u64, stored: u64) -> bool {
     stored >= capacity.max(SMALL_ACCOUNT_BYTES) / 4 * 3
 }
 
+/// What audit records may take of `room_max`, so that they never bring the accounts to the size at which none can grow. They keep
+/// an eighth in any case, so that a runaway cannot erase them.
+pub(super) fn audit_room(room_max: u64, stored: u64) -> u64 {
+    room_max.saturating_sub(stored * COPIES + stored / 2).max(room_max / 8)
+}
+
 /// The size at which the log is purged: an eighth of the room beside the copies. Overwritten rows take as much again.
 pub(super) fn log_max(room: u64, stored: u64) -> u64 {
     let beside_copies = room.saturating_sub(stored * COPIES).max(capacity(room));
@@ -48,6 +54,16 @@ pub(super) fn deleted_max(room: u64) -> u64 {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn audit_records_leave_full_accounts_room_to_grow_and_lose_nothing_to_them() {
+        const ROOM: u64 = 8_000;
+        for records in (0..=ROOM / 2).step_by(100) {
+            let stored = capacity(ROOM - records) / 100 * 101;
+            let flood = audit_room(ROOM, stored);
+            assert!(flood >= records && stored / 10 * 11 * COPIES <= ROOM - flood, "{records}");
+        }
+    }
 
     #[test]
     fn an_account_stops_where_the_next_snapshot_takes_most_of_the_room() {

@@ -20,8 +20,9 @@ impl Grower {
         self.account.as_ref()
     }
 
-    /// Takes a measurement. A step ends when all accounts together have grown by `step` bytes, or have shrunk.
-    pub(super) fn observe(&mut self, accounts: &Accounts, step: u64) {
+    /// Takes a measurement. A step ends when all accounts together have grown by `step` bytes, or have shrunk. Beyond the
+    /// capacity it goes on, because a rejected account would otherwise lose its place to any other.
+    pub(super) fn observe(&mut self, accounts: &Accounts, step: u64, capacity: u64) {
         let start = self.start.get_or_insert_with(|| accounts.clone());
         let growth = total(accounts).checked_sub(total(start));
         if growth.is_some_and(|growth| growth < step) {
@@ -32,7 +33,9 @@ impl Grower {
             let added = |account: &AccountId| accounts[account].saturating_sub(*start.get(account).unwrap_or(&0));
             self.account = accounts.keys().max_by_key(|account| added(account)).cloned();
         }
-        start.clone_from(accounts);
+        if growth.is_none() || total(accounts) < capacity {
+            start.clone_from(accounts);
+        }
     }
 }
 
@@ -57,8 +60,10 @@ mod tests {
             ([612, 400], Some(1)),
             ([612, 0], Some(1)),
             ([622, 0], Some(0)),
+            ([622, 1_400], Some(1)),
+            ([642, 1_400], Some(1)),
         ] {
-            grower.observe(&ids.iter().cloned().zip(sizes).collect(), 10);
+            grower.observe(&ids.iter().cloned().zip(sizes).collect(), 10, 2_000);
             assert_eq!(grower.account(), expected.map(|index: usize| &ids[index]), "{sizes:?}");
         }
     }

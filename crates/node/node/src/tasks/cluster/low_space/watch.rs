@@ -100,6 +100,7 @@ impl Watch {
         let room = self.recent_rooms.iter().copied().fold(0, u64::max) + saved;
         let log_max = budget::log_max(room, stored);
 
+        member.audit.room.store(budget::audit_room(measured.database_max + saved, stored), Ordering::Relaxed);
         // Unlike the files of other programs, the audit trails limit the cluster even if only this disk is too small for them.
         let room_max = measured.database_max.saturating_sub(member.audit.measured_bytes.load(Ordering::Relaxed));
         let own = DiskBudget {
@@ -115,7 +116,7 @@ impl Watch {
         let fill = Fill { stored, capacity: cluster.capacity };
         if let Some(accounts) = &self.accounts {
             // An account adds its daily growth before it is rejected, so it has then made the latest step.
-            self.grower.observe(accounts, Fill { stored, capacity }.daily_growth() / 2);
+            self.grower.observe(accounts, Fill { stored, capacity }.daily_growth() / 2, capacity);
         }
 
         let is_purge_late = cluster.is_log_long || budget::is_purge_late(files.log, log_max);
@@ -153,7 +154,7 @@ impl Watch {
         ))
     }
 
-    /// No call deletes events. So the leader drops the old ones of an account if they take a large part of the capacity.
+    /// No call deletes events. So the leader drops the old ones of the account that grows, if they take a large part of the capacity.
     fn events_to_drop(&self, member: &Member) -> Option<DropOldEvents> {
         let fill = self.shortage.fill.filter(|fill| fill.stored >= fill.capacity)?;
         let bytes_max = fill.capacity / limits::KEPT_EVENTS_DIVISOR;
@@ -161,11 +162,8 @@ impl Watch {
             return None;
         }
 
-        let view = member.node.local();
-        let large = self.accounts.iter().flatten().filter(|(_, bytes)| **bytes > bytes_max);
-        large
-            .map(|(account, _)| DropOldEvents { account: account.to_string(), bytes_max })
-            .find(|command| command.has_effect(member.time(), &*view))
+        let command = DropOldEvents { account: self.grower.account()?.to_string(), bytes_max };
+        command.has_effect(member.time(), &*member.node.local()).then_some(command)
     }
 }
 
