@@ -41,7 +41,9 @@ async fn a_restored_cluster_has_all_writes_acknowledged_before_the_save() -> Res
     // The file is saved under a second load, whose writes it may lack.
     let second_load = Load::start(&old, 4);
     second_load.progress(8).await?;
-    let saved = old.operator(1, &["snapshot", "save", utf8(&file)?])?;
+    let mut saved = old.operator(1, &["snapshot", "save", utf8(&file)?])?;
+    let unreadable = saved.as_object_mut().and_then(|members| members.remove("unreadable"));
+    ensure!(unreadable == Some(serde_json::json!([])), "{unreadable:?}");
     second_load.progress(8).await?;
     second_load.stop().await?;
     ensure!(saved == old.operator(2, &["snapshot", "inspect", utf8(&file)?])?, "an inspection says the same");

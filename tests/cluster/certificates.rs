@@ -62,24 +62,20 @@ async fn a_previous_key_is_worth_nothing_and_a_removed_node_renews_none() -> Res
     until("the new key is the only one", SOON, settled)?;
     let renewed = std::fs::read(&identity)?;
 
-    // Peers reject the node with the previous file, and accept it with the renewed one.
-    for (content, is_accepted) in [(&previous, false), (&renewed, true)] {
+    // With the previous file, the node cannot tell whether the rest of its disk is as old. The renewed one lets it rebuild.
+    for content in [&previous, &renewed] {
         cluster.kill(node)?;
         std::fs::write(&identity, content)?;
         cluster.run(node)?;
-        match is_accepted {
-            true => cluster.wait_ready(node)?,
-            false => {
-                let log = || std::fs::read_to_string(&cluster.zones()[node].log).ok();
-                let says = || log().filter(|log| log.contains("knows this node by another key")).map(drop);
-                until("it says that its key is another", SOON, says)?;
-                ensure!(!cluster.status(node)?.ready, "a node is ready with its former key");
-            }
-        }
+        let says = || cluster.document(node).ok()?["reason"].as_str()?.contains("replaced the link key").then_some(());
+        until("it says that its key is retired", SOON, says)?;
     }
+    cluster.operator(node, &["rebuild"])?;
+    cluster.wait_ready(node)?;
+    let id = cluster.status(node)?.id;
 
     // A removed node cannot renew its certificate.
-    cluster.operator(other, &["remove", &id.to_string()])?;
+    until("the removal", SOON, || cluster.operator(other, &["remove", &id.to_string()]).ok())?;
     let kept = certificate(&cluster, node)?;
     let rejected = cluster.operator(node, &["renew-certificate"]);
     ensure!(rejected.is_err(), "a removed node renewed its certificate");

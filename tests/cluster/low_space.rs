@@ -7,7 +7,7 @@ use crate::upgrade::released_program;
 use anyhow::{Result, ensure};
 use serde_json::{Value, json};
 use std::fs;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use tempfile::TempDir;
 use tests::chaos::net;
 use tests::{
@@ -177,12 +177,20 @@ impl Writer {
         Ok(())
     }
 
+    /// Uses up the account's daily growth. A writer that is only slowed succeeds within a second.
     pub(crate) async fn grow_until_rejected(&self) -> Result<()> {
-        let is_rejected = async || {
-            let secret = large_secret(&uuid::Uuid::new_v4().to_string());
-            (!self.try_write("secretsmanager", "CreateSecret", &secret).await.ok()?).then_some(())
-        };
-        until_async("a rejection", TIMEOUT, is_rejected).await
+        let begun = Instant::now();
+        let mut written_at = begun;
+        while written_at.elapsed() < Duration::from_secs(2) {
+            ensure!(begun.elapsed() < TIMEOUT, "the account was never rejected");
+            let mut secret = large_secret(&uuid::Uuid::new_v4().to_string());
+            secret["SecretString"] = json!("v".repeat(SECRET_BYTES / 2));
+            match self.try_write("secretsmanager", "CreateSecret", &secret).await? {
+                true => written_at = Instant::now(),
+                false => tokio::time::sleep(Duration::from_millis(100)).await,
+            }
+        }
+        Ok(())
     }
 
     /// Retries, because a writer is slowed while the log is purged.

@@ -13,7 +13,7 @@ use tests::{Cluster, Load, program, until};
 /// Number of writers.
 const WRITERS: usize = 8;
 /// The highest feature level that this version knows.
-const LEVEL: u64 = 4;
+const LEVEL: u64 = 5;
 /// Timeout for each step, on a busy machine.
 const TIMEOUT: Duration = Duration::from_secs(60);
 

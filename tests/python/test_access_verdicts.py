@@ -141,6 +141,11 @@ def test_a_deny_of_recursive_reads_is_not_bypassed_by_other_reads():
     assert check(case) == ("blocked", "nothing remains")
 
 
+def test_a_deny_of_recursive_reads_of_one_value_blocks_the_read_of_its_path():
+    case = Case(inline=[statement("Deny", "ssm:*", PARAMETER + ADMIN, {"Bool": {"ssm:Recursive": "true"}})])
+    assert check(case) == ("blocked", "nothing remains")
+
+
 @pytest.fixture(scope="module")
 def zones():
     zones = Zones()

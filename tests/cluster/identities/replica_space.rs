@@ -34,9 +34,13 @@ async fn values_above_the_share_wait_and_a_deny_arrives() -> Result<()> {
     wait_capacity_below(&regions.copy, SECRETS).await?;
     writer.grow_until_rejected().await?;
 
+    // The values are larger than what the account has left.
     for secret in [&waiting, &denied, &of_other] {
         secret
-            .at_primary("PutSecretValue", json!({"SecretString": "new", "ClientRequestToken": "n".repeat(32)}))
+            .at_primary(
+                "PutSecretValue",
+                json!({"SecretString": "new".repeat(20_000), "ClientRequestToken": "n".repeat(32)}),
+            )
             .await?;
     }
     of_other.wait_for("new").await?;

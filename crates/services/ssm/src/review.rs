@@ -63,7 +63,14 @@ impl Ssm {
         let below =
             below.map(|(_, row)| ParameterRecord::decode(row.as_slice()).expect("a row of names is a parameter"));
         let records = tables::parameter(view, account, scope.name()).into_iter().chain(below);
-        Ok(Box::new(records.map(move |parameter| self.target(view, call, &parameter, purpose))))
+        let folder = arn_of(&call.region, account, scope.name());
+        Ok(Box::new(records.map(move |parameter| {
+            let mut target = self.target(view, call, &parameter, purpose);
+            for read in &mut target.calls {
+                read.is_of_scope = read.arn == folder && read.reach == Reach::Descendants;
+            }
+            target
+        })))
     }
 
     /// The patterns that stand for the future parameters of a scope.
@@ -162,9 +169,11 @@ fn add_attributes(view: &dyn View, call: &Call, parameter: &ParameterRecord, cal
 
 /// Each ancestor, with and without its trailing slash. See [`Ssm::check_path`], which also authorizes watches.
 fn reads_by_path(call: &Call, name: &str, by_name: &Check) -> Vec<Check> {
-    let mut returned = by_name.clone();
-    returned.unfix("ssm:Recursive");
-    let returned = Arc::new(returned);
+    let returned = [false, true].map(|recursive| {
+        let mut returned = by_name.clone();
+        returned.fix("ssm:Recursive", one(recursive));
+        Arc::new(returned)
+    });
 
     let ancestors = name.match_indices('/').filter(|(at, _)| *at > 0).flat_map(|(at, _)| [&name[..at], &name[..=at]]);
 
@@ -175,7 +184,7 @@ fn reads_by_path(call: &Call, name: &str, by_name: &Check) -> Vec<Check> {
             let mut read = Check::new("ssm:GetParametersByPath", &given, &[]);
             read.fix("ssm:Recursive", one(recursive));
             read.reach = if recursive { Reach::Descendants } else { Reach::Children };
-            read.returned = Some(returned.clone());
+            read.returned = Some(returned[usize::from(recursive)].clone());
             read.is_private = true;
             read.unless_denied = (given != bare).then_some(bare);
             reads.push(read);

@@ -87,7 +87,7 @@ pub struct Planner<'a> {
     credentials: Vec<Credentials>,
     paths: RefCell<HashMap<PathRead, Option<Route>>>,
     /// Those of the parameter that is being planned. `None` if no policy of the identity asks for them.
-    bypasses: Option<RefCell<HashMap<Credentials, Bypass>>>,
+    bypasses: Option<RefCell<HashMap<(Credentials, Reach), Bypass>>>,
     /// The cost of one evaluation. The request chooses the policies, so larger ones must cost more.
     weight: usize,
     evaluations: Cell<usize>,
@@ -140,8 +140,12 @@ impl<'a> Planner<'a> {
             bypasses.borrow_mut().clear();
         }
 
+        let earlier_obstacles = plan.obstacles.len();
         for call in target.calls.iter().filter(|call| call.is_main) {
             plan.obstacles.extend(self.obstacle(target, call));
+        }
+        if plan.obstacles.len() == earlier_obstacles {
+            plan.obstacles.extend(self.obstacle_to_scope(target));
         }
         for credentials in &self.credentials {
             self.add_possible(plan, target, *credentials);
@@ -159,6 +163,17 @@ impl<'a> Planner<'a> {
             return None;
         }
         Some(self.access(call.action, &call.arn, route.unwrap_or_default()))
+    }
+
+    /// A Deny can spare the read of a value by its name, and still stop the read of the scope that would return it.
+    fn obstacle_to_scope(&self, target: &Target) -> Option<Access> {
+        let read = target.calls.iter().find(|call| call.is_of_scope)?;
+        let without_value = self.path_route(read, Credentials::Own, Bypass::Never)?;
+        let route = self.route(read, Credentials::Own);
+        if route.as_ref().is_some_and(|route| route.depends_on == without_value.depends_on) {
+            return None;
+        }
+        Some(self.access(read.action, &target.arn, route.unwrap_or_default()))
     }
 
     fn add_possible(&self, plan: &mut Plan, target: &Target, credentials: Credentials) {
@@ -246,7 +261,7 @@ impl<'a> Planner<'a> {
         let Some(bypasses) = &self.bypasses else { return self.path_route(check, credentials, Bypass::Always) };
 
         let compute = || check.bypass(&self.actors(check, credentials)[0]);
-        let bypass = bypasses.borrow_mut().entry(credentials).or_insert_with(compute).clone();
+        let bypass = bypasses.borrow_mut().entry((credentials, check.reach)).or_insert_with(compute).clone();
         self.path_route(check, credentials, bypass)
     }
 

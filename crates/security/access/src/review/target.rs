@@ -35,6 +35,8 @@ pub struct Check {
     pub has_any_tags: bool,
     /// True if it is part of the call that a program normally makes, such as GetParameter of the current version.
     pub is_main: bool,
+    /// True for the read of a plan's whole scope, which returns this stored value among others.
+    pub is_of_scope: bool,
     /// The values that the call returns.
     pub reach: Reach,
     /// For the read of a path: the reviewed parameter, with its tags and its policy.
@@ -140,6 +142,7 @@ impl Check {
             tags: tags.to_vec(),
             has_any_tags: false,
             is_main: false,
+            is_of_scope: false,
             reach: Reach::Value,
             returned: None,
             rows_read: 0,
@@ -164,11 +167,6 @@ impl Check {
     /// States the values that a condition key has in every request. `None` if no request has the key.
     pub fn fix(&mut self, key: &str, values: Option<Vec<String>>) {
         self.facts.insert(key.to_ascii_lowercase(), values);
-    }
-
-    /// Lets a condition key have any value again.
-    pub fn unfix(&mut self, key: &str) {
-        self.facts.remove(&key.to_ascii_lowercase());
     }
 
     /// Sets the resource's policy. `with_arns` has ARNs where `stored` has unique ids. It may be empty if there are none.
