@@ -182,8 +182,9 @@ async fn a_disk_of_another_region_does_not_start_even_with_its_seal() -> Result<
     ensure!(!cluster.status(0)?.ready, "a node serves another Region's tables");
     ensure!(cluster.terminate(0)?, "the node does not end well");
 
-    // With both files changed back, the node serves again.
+    // With both files changed back, the node serves again. It has written the checksum of the forged one.
     replace(&identity, EU, region)?;
+    std::fs::remove_file(identity.with_extension("sum"))?;
     replace(&config, EU, region)?;
     cluster.run(0)?;
     cluster.wait_ready(0)?;
