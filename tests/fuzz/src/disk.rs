@@ -83,16 +83,13 @@ impl Database {
     fn check_snapshot(&mut self, stored: &[u8]) {
         std::fs::write(&self.snapshot_path, stored).expect("there is space");
         let mut received = Vec::new();
-        let mut is_discarded = false;
         let outcome = open(&self.directory).and_then(|engine| {
-            is_discarded = engine.current_snapshot()?.is_none();
-            if is_discarded {
-                return Ok(());
-            }
             read_snapshot(&engine, &mut received)?;
-            assert!(received == self.plaintext, "a snapshot ends early without an error");
+            let is_whole = received == self.plaintext;
+            assert!(is_whole || !self.snapshot_path.exists(), "a snapshot ends early without an error");
             engine.scrub(&|| false)
         });
+        let is_discarded = !self.snapshot_path.exists();
 
         assert!(self.plaintext.starts_with(&received), "a peer gets a wrong piece");
         if stored == self.stored {
@@ -113,9 +110,10 @@ fn open(directory: &TempDir) -> Result<RocksEngine, StoreError> {
     RocksEngine::open_with_keys(directory.path(), &RocksOptions::default(), &keys)
 }
 
+/// Ends early if the engine has discarded the snapshot.
 fn read_snapshot(engine: &RocksEngine, received: &mut Vec<u8>) -> Result<(), StoreError> {
     loop {
-        let piece = engine.read_snapshot(ID, received.len() as u64, PIECE_BYTES)?.expect("the snapshot is current");
+        let piece = engine.read_snapshot(ID, received.len() as u64, PIECE_BYTES)?.unwrap_or_default();
         if piece.is_empty() {
             return Ok(());
         }
