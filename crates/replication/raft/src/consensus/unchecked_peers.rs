@@ -1,7 +1,7 @@
 //! Holds back the calls between a node that has started and the peers that have not responded to its rollback check.
 //!
 //! Reverted nodes hand out the same log ids again, so Raft would join their log and that of a node that hung meanwhile. Every revert
-//! has a start. So no two nodes exchange entries, votes or read indexes before they have compared their histories.
+//! has a start. So two nodes compare their histories first. The one exception is `State::Calling`.
 
 use crate::authorize::CallKind;
 use crate::limits::ROLLBACK_CHECK_TIME_MAX;
