@@ -14,6 +14,8 @@
 //! ```
 //!
 //! Other tests replay the log (`node`), compare the messages (`build`), and read the configuration (`tests/deploy/sample.rs`).
+//!
+//! `docs/decisions/0121-a-release-is-recorded-as-a-node-left-it.md` has the reasons.
 
 use crate::canary::plain_values::Canaries;
 use anyhow::{Context as _, Result, anyhow, ensure};

@@ -1,4 +1,6 @@
 //! The builds of the workspace. Commands that use the same one share everything that it has compiled.
+//!
+//! `docs/decisions/0163-tests-share-one-build.md` has the reasons.
 
 use crate::environment::{cargo, cargo_for_tests, note, run, target};
 use anyhow::Result;

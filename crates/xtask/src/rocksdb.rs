@@ -3,6 +3,8 @@
 //! librocksdb-sys compiles 342 sources one by one, and each parses the same headers. Here the sources are compiled in a
 //! few groups, which takes a quarter of the processor time. Cargo links the library through `ROCKSDB_LIB_DIR`. If this
 //! build fails, librocksdb-sys compiles RocksDB itself. The tests' build prefers a [`prebuilt`] library.
+//!
+//! `docs/decisions/0035-xtask-compiles-rocksdb.md` has the reasons.
 
 mod prebuilt;
 

@@ -14,7 +14,8 @@
 {{ include "lockstep.statefulSet" (dict "root" . "isReplica" true) }}
 {{- end }}
 
-{{- /* The voters, or the read replicas. A node's join token decides whether it votes, so both have the same configuration. */}}
+{{- /* The voters, or the read replicas. A node's join token decides whether it votes, so both have the same configuration.
+docs/decisions/0115-the-chart-has-one-statefulset.md has the reasons. */}}
 {{- define "lockstep.statefulSet" -}}
 {{- $isReplica := .isReplica -}}
 {{- $checksum := .checksum -}}

@@ -2,6 +2,8 @@
 //!
 //! `cargo xtask fuzz` runs them under LLVM's fuzzer, which searches for inputs that reach new code. The tests run them with known
 //! inputs: the seeds, small changes of the seeds, and the files in `corpus`. A fault that the fuzzer finds becomes a file there.
+//!
+//! `docs/decisions/0119-fuzz-targets-are-plain-functions.md` has the reasons.
 
 mod acme_requests;
 mod changes;

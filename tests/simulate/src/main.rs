@@ -1,5 +1,7 @@
 //! `simulate`: runs a whole cluster in one process, on a simulated network and simulated disks, under random faults. The seed
 //! determines the run, so a failure can be reproduced.
+//!
+//! `docs/decisions/0019-simulation-on-its-own-transport.md` has the reasons.
 #![allow(clippy::print_stdout, reason = "a program speaks through its standard output")]
 
 mod batch;

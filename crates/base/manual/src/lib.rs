@@ -2,6 +2,8 @@
 //!
 //! This is a macro so that an edited page recompiles only the program's `main.rs`. A build script would recompile its whole package, and
 //! every crate above it.
+//!
+//! `docs/decisions/0116-nodes-serve-the-documentation.md` has the reasons.
 
 mod render;
 

@@ -4,6 +4,8 @@
 //! by one as soon as every member knows the next one. To change what commands do: 1. Raise [`NEWEST`]. 2. Give a new command that
 //! level ([`Command::LEVEL`]). Below that level, it cannot enter the log. 3. Change the effect of an existing command only where [`of`]
 //! returns at least that level.
+//!
+//! `docs/decisions/0108-the-state-has-a-feature-level.md` has the reasons.
 
 use crate::cluster::{self, record_row, refusal};
 use crate::{Applied, Command, Refusal, Timestamp, View, Writes, kind};

@@ -2,6 +2,8 @@
 //!
 //! A service can reject a call without a proposal. But an earlier attempt of the same call may have been accepted and may still
 //! be on its way, for example in a paused leader. The fence uses up its request id, so that the earlier attempt has no effect.
+//!
+//! `docs/decisions/0022-a-repeat-is-refused-by-the-log.md` has the reasons.
 
 use crate::command::{Applied, Command, Refusal, kind};
 use crate::{

@@ -2,6 +2,8 @@
 //!
 //! A merge must know which side has changed a row. So for [`ORIGINALS_MILLIS`] after a fork, the first change of a row
 //! stores hashes of its original value. The crate `recovery` chooses the tables and runs the merge.
+//!
+//! `docs/decisions/0164-a-fork-keeps-the-keys-of-both-sides.md` has the reasons.
 
 use crate::cluster::{self, setting};
 use crate::{Applied, Command, DAY_MILLIS, Key, Refusal, Table, Timestamp, View, Writes};

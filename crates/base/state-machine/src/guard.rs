@@ -2,6 +2,8 @@
 //!
 //! The proposer decides what the row must contain. Apply only compares a checksum, so any command can have a guard, and the log gets no
 //! copy of the row.
+//!
+//! `docs/decisions/0170-conditional-writes-guard-a-row.md` has the reasons.
 
 use crate::envelope::state::Guarded;
 use crate::{Key, Malformed, Proposal, Refusal, View, feature_level, kind};

@@ -8,6 +8,8 @@
 //! - Snapshots and backups contain the counters, the cursor and every counted row of one view.
 //!
 //! So tables of an earlier release are counted while they change. Until the cursor is at the end, the bytes are unknown.
+//!
+//! `docs/decisions/0204-apply-counts-the-bytes-of-accounts.md` has the reasons.
 
 use crate::{AccountId, Applied, Command, Key, Purpose, Refusal, Table, Timestamp, View, Write, Writes};
 use crate::{feature_level, get_number, growth, kind, ownership, scan_lazily};

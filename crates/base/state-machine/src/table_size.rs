@@ -2,6 +2,8 @@
 //!
 //! Apply compares them with the limit before it adds a row. The policies of an account can have 300 MB. So the size of a large table is
 //! stored, and every command updates it. Small tables are read.
+//!
+//! `docs/decisions/0204-apply-counts-the-bytes-of-accounts.md` has the reasons.
 
 use crate::{AccountId, Key, KeyReader, Table, View, Write, Writes, scan_lazily};
 use std::collections::BTreeMap;

@@ -5,6 +5,8 @@
 //! operator confirms the time. The gap itself is the signal, so no deletion can come before its detection.
 //!
 //! The time of entries does not decrease. If the clocks go back, it stands still until an operator resets it.
+//!
+//! `docs/decisions/0143-irreversible-work-waits-after-a-jump.md` has the reasons.
 
 use crate::cluster::{self, refusal, setting};
 use crate::{Applied, Command, DAY_MILLIS, MINUTE_MILLIS, Refusal, Timestamp, View, Writes};

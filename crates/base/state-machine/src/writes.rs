@@ -1,4 +1,6 @@
 //! The changes that apply returns.
+//!
+//! `docs/decisions/0064-events-are-written-by-apply.md` says why they include events.
 
 use crate::event_log::EventRecord;
 use crate::{Table, View, cluster, feature_level, sealed};

@@ -6,6 +6,8 @@
 //! edits from [`compare`], and tells [`Stack::learn`] what the cluster has chosen.
 //!
 //! <https://docs.aws.amazon.com/AWSCloudFormation/latest/UserGuide/template-anatomy.html>
+//!
+//! `docs/decisions/0050-templates-are-cloudformations.md` has the reasons.
 
 mod budget;
 mod compare;

@@ -3,6 +3,8 @@
 //!
 //! They do the same as AWS's own rotation functions, with the same secrets:
 //! <https://docs.aws.amazon.com/secretsmanager/latest/userguide/reference_available-rotation-templates.html>.
+//!
+//! `docs/decisions/0066-rotators-have-the-permissions-of-a-role.md` has the reasons.
 
 mod bson;
 mod database;

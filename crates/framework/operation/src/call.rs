@@ -1,4 +1,6 @@
 //! The data of one call, as determined by the gateway.
+//!
+//! `docs/decisions/0140-services-are-principals.md` explains the calls that a service makes.
 
 use crate::{Details, Precondition};
 use access::organization::Parties;

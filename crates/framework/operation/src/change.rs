@@ -1,5 +1,7 @@
 //! Changes of state: an operation decides on a view and proposes a command. If the data has changed before apply, it
 //! decides again.
+//!
+//! `docs/decisions/0008-decide-first-on-local-tables.md` has the reasons.
 
 use crate::{Call, Host, ServiceError};
 use access::{CallerKind, Permit};

@@ -2,6 +2,8 @@
 //!
 //! Reads do not go through the log. The node buffers the fact in memory, where later reads see it. Once per second it
 //! proposes the buffered notes in batches. A node that crashes before that loses them.
+//!
+//! `docs/decisions/0023-reads-of-secrets-are-recorded-by-the-day.md` has the reasons.
 
 use std::borrow::Borrow;
 use std::collections::HashMap;

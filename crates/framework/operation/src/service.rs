@@ -1,4 +1,6 @@
 //! The interface of a service to the program that runs, tests or restores all services.
+//!
+//! `docs/decisions/0001-service-crate.md` has the reasons.
 
 use crate::tag::TaggedRows;
 use crate::{Call, Countdown, CountdownsOf, Fault, Handlers, Jobs};

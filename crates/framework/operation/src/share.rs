@@ -3,6 +3,8 @@
 //! caller's own account must allow the call.
 //!
 //! <https://docs.aws.amazon.com/ram/latest/userguide/getting-started-how-works.html>
+//!
+//! `docs/decisions/0060-a-share-is-one-more-policy.md` has the reasons.
 
 use crate::Principal;
 use state_machine::{AccountId, Arn, Key, KeyReader, Region, Table, Timestamp, View, Writes, access_version, scan_all};

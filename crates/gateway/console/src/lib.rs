@@ -1,7 +1,9 @@
 //! The console: pages for browsers, at `/console/` of the clients' port.
 //!
 //! The pages are static files in the program. They sign requests in the browser and call the same API as every other
-//! client, so this crate has no access to data. The reasons are in `docs/decisions`.
+//! client, so this crate has no access to data.
+//!
+//! `docs/decisions/0099-the-console-signs-its-requests-in-the-browser.md` has the reasons.
 
 mod documents;
 mod files;

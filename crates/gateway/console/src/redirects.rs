@@ -1,7 +1,7 @@
 //! Pages of the documentation that a release served under another path. Bookmarks and links to them keep working.
 
 /// The previous path of each page, and the page that has its subject now. Both are below [`crate::PATH`].
-pub(crate) const MOVED: [(&str, &str); 11] = [
+pub(crate) const MOVED: [(&str, &str); 50] = [
     ("docs/access-review.md", "docs/onboarding.md"),
     ("docs/commands.md", "docs/reference.md"),
     ("docs/credentials.md", "docs/command-line.md"),
@@ -9,6 +9,16 @@ pub(crate) const MOVED: [(&str, &str); 11] = [
     ("docs/profiles.md", "docs/benchmarks.md"),
     ("docs/recipes.md", "docs/start.md"),
     ("docs/tags.md", "docs/operations.md"),
+    (
+        "docs/decisions/0002-reads-of-the-disk-end-the-process.md",
+        "docs/decisions/0013-a-disk-that-cannot-be-trusted.md",
+    ),
+    ("docs/decisions/0003-own-grpc-framing.md", "docs/decisions/0001-service-crate.md"),
+    (
+        "docs/decisions/0004-a-torn-tail-opens-and-is-looked-at.md",
+        "docs/decisions/0013-a-disk-that-cannot-be-trusted.md",
+    ),
+    ("docs/decisions/0005-unknown-enumeration-values.md", "docs/decisions/0039-one-walk-over-tables.md"),
     (
         "docs/decisions/0006-join-tokens-are-sealed-claims.md",
         "docs/decisions/0030-the-cluster-records-the-tokens-it-makes.md",
@@ -24,6 +34,128 @@ pub(crate) const MOVED: [(&str, &str); 11] = [
     (
         "docs/decisions/0016-a-node-renews-its-certificate-with-its-certificate.md",
         "docs/decisions/0029-members-know-each-other-by-their-keys.md",
+    ),
+    (
+        "docs/decisions/0032-the-state-counts-sealed-records-by-epoch.md",
+        "docs/decisions/0031-the-log-names-the-next-keyring-before-any-node-stores-it.md",
+    ),
+    (
+        "docs/decisions/0048-identities-are-read-where-they-live.md",
+        "docs/decisions/0011-several-regions-in-one-process.md",
+    ),
+    ("docs/decisions/0053-public-keys-are-stored-in-the-clear.md", "docs/decisions/0051-libraries-of-key-pairs.md"),
+    (
+        "docs/decisions/0059-the-last-use-of-a-key-is-recorded-once-a-minute.md",
+        "docs/decisions/0023-reads-of-secrets-are-recorded-by-the-day.md",
+    ),
+    ("docs/decisions/0061-rest-json-by-tables.md", "docs/decisions/0039-one-walk-over-tables.md"),
+    (
+        "docs/decisions/0067-which-databases-libraries-speak-to.md",
+        "docs/decisions/0066-rotators-have-the-permissions-of-a-role.md",
+    ),
+    (
+        "docs/decisions/0075-the-key-of-an-authority-is-a-key-of-its-account.md",
+        "docs/decisions/0074-certificates-are-signed-in-two-steps.md",
+    ),
+    (
+        "docs/decisions/0078-public-certificates-in-development.md",
+        "docs/decisions/0086-one-record-validates-a-domain-and-its-challenges.md",
+    ),
+    (
+        "docs/decisions/0079-the-log-refuses-a-repeated-acme-request.md",
+        "docs/decisions/0080-domain-validations-say-which-names-acme-clients-get.md",
+    ),
+    ("docs/decisions/0082-replicas-import-their-material.md", "docs/decisions/0055-multi-region-keys.md"),
+    (
+        "docs/decisions/0083-watch-runs-an-operation-again.md",
+        "docs/decisions/0211-one-reader-pushes-changes-to-streams.md",
+    ),
+    (
+        "docs/decisions/0087-a-link-contains-its-approval.md",
+        "docs/decisions/0086-one-record-validates-a-domain-and-its-challenges.md",
+    ),
+    (
+        "docs/decisions/0101-rules-select-calls-in-signed-audit-records.md",
+        "docs/decisions/0096-the-leader-matches-events-with-rules.md",
+    ),
+    (
+        "docs/decisions/0102-certificates-of-acme-clients-are-certificates-of-acm.md",
+        "docs/decisions/0080-domain-validations-say-which-names-acme-clients-get.md",
+    ),
+    (
+        "docs/decisions/0104-runs-of-a-rotation-are-in-the-event-history.md",
+        "docs/decisions/0065-a-rotation-is-a-row-of-the-due-queue.md",
+    ),
+    (
+        "docs/decisions/0114-imports-are-calls-that-remove-differences.md",
+        "docs/decisions/0188-one-planner-moves-values-with-their-guards.md",
+    ),
+    (
+        "docs/decisions/0117-the-commands-of-the-documentation-run.md",
+        "docs/decisions/0116-nodes-serve-the-documentation.md",
+    ),
+    (
+        "docs/decisions/0120-an-account-that-fills-the-event-log-loses-its-own-events.md",
+        "docs/decisions/0064-events-are-written-by-apply.md",
+    ),
+    (
+        "docs/decisions/0123-views-share-rows-that-many-calls-read.md",
+        "docs/decisions/0042-access-keys-are-remembered-per-auth-revision.md",
+    ),
+    (
+        "docs/decisions/0124-large-tables-have-a-stored-size.md",
+        "docs/decisions/0204-apply-counts-the-bytes-of-accounts.md",
+    ),
+    (
+        "docs/decisions/0126-status-shows-every-admitted-node.md",
+        "docs/decisions/0012-a-node-takes-the-place-of-another.md",
+    ),
+    ("docs/decisions/0146-an-address-is-a-hint.md", "docs/decisions/0029-members-know-each-other-by-their-keys.md"),
+    (
+        "docs/decisions/0149-the-first-user-is-the-model-of-its-clone.md",
+        "docs/decisions/0066-rotators-have-the-permissions-of-a-role.md",
+    ),
+    ("docs/decisions/0154-replicas-in-other-accounts.md", "docs/decisions/0068-replicas-of-secrets.md"),
+    (
+        "docs/decisions/0160-compactions-wait-for-eight-files.md",
+        "docs/decisions/0122-files-have-their-index-in-memory.md",
+    ),
+    (
+        "docs/decisions/0175-an-alias-records-its-previous-keys.md",
+        "docs/decisions/0113-a-vault-token-is-a-signature.md",
+    ),
+    (
+        "docs/decisions/0181-only-a-flood-beside-a-quiet-account-is-limited.md",
+        "docs/decisions/0017-each-account-has-its-share-of-a-node.md",
+    ),
+    (
+        "docs/decisions/0192-a-stack-records-how-it-stored-a-secret.md",
+        "docs/decisions/0165-a-stack-knows-what-it-owns.md",
+    ),
+    (
+        "docs/decisions/0198-a-merge-names-what-it-leaves.md",
+        "docs/decisions/0164-a-fork-keeps-the-keys-of-both-sides.md",
+    ),
+    (
+        "docs/decisions/0199-a-copy-of-identities-never-goes-back.md",
+        "docs/decisions/0084-a-cluster-copies-identities-from-their-home.md",
+    ),
+    (
+        "docs/decisions/0201-keepers-exchange-ranges-and-fill-holes.md",
+        "docs/decisions/0183-keepers-store-the-audit-trails.md",
+    ),
+    (
+        "docs/decisions/0213-followers-gather-their-writes.md",
+        "docs/decisions/0157-writes-and-reads-gather-under-load.md",
+    ),
+    ("docs/decisions/0217-nodes-rekey-in-turns.md", "docs/decisions/0216-the-store-encrypts-each-value.md"),
+    (
+        "docs/decisions/0219-shares-authenticate-the-root-key-of-a-file.md",
+        "docs/decisions/0037-a-snapshot-file-proves-that-a-node-saved-it.md",
+    ),
+    (
+        "docs/decisions/0222-a-shred-run-replaces-the-disk-keys.md",
+        "docs/decisions/0111-a-shred-run-retires-the-epochs-of-deleted-keys.md",
     ),
 ];
 

@@ -1,5 +1,7 @@
 //! Starts Regions at their first request. Each zone's process reports requests for Regions that it does not serve. This command
 //! then adds a node for the Region to every zone, and forms a cluster of these nodes. The callers wait meanwhile.
+//!
+//! `docs/decisions/0011-several-regions-in-one-process.md` has the reasons.
 
 use super::control::controller::Controller;
 use super::layout::{Layout, Zone};

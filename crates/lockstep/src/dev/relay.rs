@@ -1,5 +1,7 @@
 //! Relays the connections between zones over their [`Links`]. Each zone has its own Unix socket, which identifies the caller. The
 //! protocol is that of [`node::relay`].
+//!
+//! `docs/decisions/0214-dev-relays-the-links-between-zones.md` has the reasons.
 
 use super::layout::Layout;
 use super::limits;

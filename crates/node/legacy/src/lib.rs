@@ -4,6 +4,8 @@
 //! the same tables and chain hash. Then one entry, [`MigrateTables`], converts the tables on every node.
 //!
 //! The effects are frozen, down to the order of the writes. A test in `node` replays a recorded log to its chain hash.
+//!
+//! `docs/decisions/0133-one-log-entry-migrates-the-legacy-tables.md` has the reasons.
 
 mod apply;
 mod cluster;

@@ -1,4 +1,6 @@
 //! Delivery of the accounts' trails to their buckets, by the leader.
+//!
+//! `docs/decisions/0093-trails-are-delivered-by-the-leader.md` has the reasons.
 
 use cloudtrail::{CloudTrail, DueTrails, Undelivered};
 use futures::future::BoxFuture;

@@ -1,4 +1,6 @@
 //! The nodes that store all audit trails, according to the tables or on request.
+//!
+//! `docs/decisions/0183-keepers-store-the-audit-trails.md` has the reasons.
 
 use audit_trail::{Archive, Candidate, Role};
 use node_base::NodeError;

@@ -7,7 +7,7 @@
 //!
 //! - A peer gets no audit record that is not on this node's disk. (Decision 92)
 //! - A node that lacks audit trails passes searches to a keeper, and its directory is marked as partial. (Decision 183)
-//! - No search, delivery or export passes over a hole in an audit trail, unless an operator has accepted the loss. (Decision 201)
+//! - No search, delivery or export passes over a hole in an audit trail, unless an operator has accepted the loss. (Decision 183)
 //! - Audit records above a share are deleted only after a signed excerpt has the other records of their blocks. (Decision 207)
 
 mod capacity;

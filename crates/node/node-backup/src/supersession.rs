@@ -4,6 +4,8 @@
 //! The two clusters may share nothing but the bucket. The successor leaves an object in the directory of the previous incarnation.
 //! A node looks for it before it serves clients, and while it runs. It serves if the bucket does not respond, unless it has seen
 //! the object before.
+//!
+//! `docs/decisions/0145-the-bucket-stops-a-superseded-cluster.md` has the reasons.
 
 use crate::notice::Notice;
 use crate::{limits, sign_of_life, storage};

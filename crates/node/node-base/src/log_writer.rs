@@ -1,5 +1,7 @@
 //! Writes log lines to standard error on a thread of its own, so that logging never blocks a call and never fails. Lines that do
 //! not fit into the queue, or that cannot be written, are dropped and counted.
+//!
+//! `docs/decisions/0144-the-log-never-blocks.md` has the reasons.
 
 use crate::limits;
 use std::collections::VecDeque;

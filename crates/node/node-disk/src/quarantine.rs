@@ -3,6 +3,8 @@
 //! Such a node must neither vote nor serve clients: it could undo acknowledged changes, or return old data. The finding is
 //! written beside the database, so that it survives restarts. The node then serves its admin socket and the metrics port alone,
 //! and waits to be rebuilt from its peers.
+//!
+//! `docs/decisions/0013-a-disk-that-cannot-be-trusted.md` has the reasons.
 
 use crate::directory::DataDirectory;
 use node_base::{NodeError, log_writer};

@@ -2,6 +2,8 @@
 //!
 //! The reserve is an allocated file. The node deletes it when there is no space for its own files, and creates it again later.
 //! New data never gets its space. A dev node has no reserve, since many share a machine.
+//!
+//! `docs/decisions/0014-a-full-disk-is-read-only.md` has the reasons.
 
 use crate::directory::DataDirectory;
 use crate::limits;

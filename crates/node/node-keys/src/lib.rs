@@ -7,7 +7,7 @@
 //! - A node's data directory alone cannot be decrypted, unless its seal is `dev`. Peers open the ticket of a starting node only if it
 //!   is a member, asks from its recorded address, and no other process runs as this member. (Decision 110)
 //! - A new keyring replaces the old one only if the log contains its hash, and if it has every key in use.
-//! - A file that shares open needs a MAC, or the operator is warned. (Decision 219)
+//! - A file that shares open needs a MAC, or the operator is warned. (Decision 37)
 
 pub mod disk_keys;
 pub mod expiry;

@@ -2,6 +2,8 @@
 //!
 //! A token names peers to ask and the CA's fingerprint, so that an empty node can authenticate the cluster. Its secret is random.
 //! The tables hold the secret's hash: the keys on a node's disk cannot make another token.
+//!
+//! `docs/decisions/0030-the-cluster-records-the-tokens-it-makes.md` has the reasons.
 
 use crate::limits;
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine as _};

@@ -9,6 +9,8 @@
 //!
 //! Members of the legacy release are the exception. The CA's signature authenticates each of them until it registers its key, in its
 //! first start with this version.
+//!
+//! `docs/decisions/0029-members-know-each-other-by-their-keys.md` has the reasons.
 
 use crate::issuer;
 use crate::known_peers::KnownPeers;

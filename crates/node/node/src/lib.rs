@@ -9,7 +9,7 @@
 //! # Invariants
 //!
 //! - An unknown format is not damage. A node that finds one exits, and changes nothing on disk. (`docs/formats.md`)
-//! - A node stores its next disk key before it uses it, and keeps the old data until the copy is verified. (Decision 217)
+//! - A node stores its next disk key before it uses it, and keeps the old data until the copy is verified. (Decision 216)
 //! - Tables that differ quarantine a node only if a majority of the voters agrees on others. (Decision 221)
 //! - An operator command is recorded unless it is listed as read-only.
 //! - Consensus, apply and the peers' port have their own threads.
@@ -17,12 +17,12 @@
 //! - The commit that resets a policy emits an event for the resource's owner. (Decision 210)
 //! - A cluster of another Region can only exchange heartbeats, copy or merge identities, and send commands that a service accepts.
 //!   (Decision 56)
-//! - A cluster copies identities only from the home cluster in its configuration, and only a version that includes its own. (Decisions
-//!   84 and 199)
+//! - A cluster copies identities only from the home cluster in its configuration, and only a version that includes its own.
+//!   (Decision 84)
 //! - A node whose keyring is older than its applied state is not ready.
 //! - An epoch is retired only when no row is encrypted under it.
 //! - A deleted key counts as shredded only when every epoch that could decrypt the key is gone from all nodes. (Decision 111)
-//! - A deleted value counts as shredded only when every member has purged its log and replaced its disk key. (Decision 222)
+//! - A deleted value counts as shredded only when every member has purged its log and replaced its disk key. (Decision 111)
 //! - In an operator's shred run, a node replaces its root key before it stores the new epoch. (Decision 220)
 //! - Nodes of two Regions share no keyring, CA, log or table, even in one process. (Decision 11)
 //! - For unknown callers, the peers' port only admits new nodes, opens tickets and names ended incarnations, with bounded memory, time

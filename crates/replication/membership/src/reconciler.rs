@@ -2,6 +2,8 @@
 //!
 //! Read replicas and standby nodes stay learners. In a switchover, the standby gets all votes but the leader's, the leader hands over, and
 //! its successor takes that last vote. So no election needs the link between the sites.
+//!
+//! `docs/decisions/0012-a-node-takes-the-place-of-another.md` has the reasons.
 
 use crate::nodes::{self, Node, Role, predecessors};
 use crate::voters::Change;

@@ -2,6 +2,8 @@
 //! buffers.
 //!
 //! A stream carries one call at a time. A caller that stops waiting drops its stream, so a response never reaches another caller.
+//!
+//! `docs/decisions/0155-frequent-calls-travel-on-streams.md` has the reasons.
 
 use crate::Member;
 use crate::connections::{ConnectionKind, PeerClient, PeerConnections};

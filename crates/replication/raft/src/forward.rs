@@ -1,6 +1,8 @@
 //! Forwards proposals to the leader in batches. Proposals that arrive during a call go into the next one.
 //!
 //! Each batch costs every node messages and a sync. So a batch first takes in the requests that have already reached this node.
+//!
+//! `docs/decisions/0157-writes-and-reads-gather-under-load.md` has the reasons.
 
 use crate::Role;
 use crate::batching::let_others_join;

@@ -9,6 +9,8 @@
 //!
 //! Nearly every call reads rows that other calls have just read, and many of them do not exist. So views of the newest revision share
 //! the rows that they read. A commit updates these rows for the next revision: they are a write-through cache.
+//!
+//! `docs/decisions/0042-access-keys-are-remembered-per-auth-revision.md` has the reasons.
 
 use bytes::Bytes;
 use foldhash::fast::RandomState;

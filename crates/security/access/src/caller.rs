@@ -2,6 +2,8 @@
 //!
 //! A caller is authenticated before the read barrier, and connections, streams and stacks keep it. So it has only identifiers and the
 //! facts that its credential fixes. What can change belongs to [`Rights`], which each authorization reads from its own view.
+//!
+//! `docs/decisions/0162-authentication-yields-identifiers.md` has the reasons.
 
 use crate::{CertificateProof, Origin, ProviderClaims, Rights};
 use state_machine::{AccountId, Partition, Timestamp};

@@ -1,4 +1,6 @@
 //! Callers who present a certificate in the TLS handshake.
+//!
+//! `docs/decisions/0148-client-certificates-are-checked-by-each-call.md` has the reasons.
 
 use crate::{Caller, CertificateRejection, VpcEndpoint};
 use state_machine::{AccountId, Timestamp, View};

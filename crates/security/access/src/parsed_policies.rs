@@ -1,4 +1,6 @@
 //! A cache of parsed policies by their text, so that a policy is not parsed for each call. Entries never become outdated.
+//!
+//! `docs/decisions/0125-bounded-caches-use-a-fast-hash.md` says why this cache may use foldhash.
 
 use crate::limits::PARSED_POLICY_BYTES_MAX;
 use crate::policy::{Policy, PolicyKind};

@@ -2,6 +2,8 @@
 //!
 //! Every node has a bucket with the whole rate, and takes from it both its own calls and those that the other nodes report. So a
 //! client of one node gets the whole rate, and no call waits for another node.
+//!
+//! `docs/decisions/0010-nodes-share-a-rate-by-demand.md` has the reasons.
 
 mod bucket;
 

@@ -2,6 +2,8 @@
 //!
 //! Policies compare ARNs as strings, so a resource with two spellings would pass a Deny. A [`ResourceArn`] is therefore never a
 //! caller's string. It is assembled from a type, a Region, an account and the name under which the record is stored.
+//!
+//! `docs/decisions/0142-policies-see-the-resource-that-was-found.md` has the reasons.
 
 use crate::ResourceType;
 use state_machine::{AccountId, Arn, Partition, Region};

@@ -1,6 +1,8 @@
 //! What the suspension of an account stops: its callers, and the calls of others to its resources.
 //!
 //! Every authorization asks here, on its own view. So a suspension is as immediate as any revocation, also for open streams.
+//!
+//! `docs/decisions/0208-authorization-checks-the-state-of-accounts.md` has the reasons.
 
 use crate::{Caller, CallerKind, Denied, Question};
 use state_machine::{View, account};

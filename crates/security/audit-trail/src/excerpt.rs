@@ -2,6 +2,8 @@
 //!
 //! It is encoded and signed as a block is, under the number of the run's last block. Its first line is no record, but
 //! its [`Notes`]. So the signature also covers which blocks it replaces, and whose records it lacks.
+//!
+//! `docs/decisions/0207-a-flood-displaces-only-its-own-audit-records.md` has the reasons.
 
 use crate::block::{Block, End, Link, Links, Place, Sign, assemble, prepare};
 use crate::record::lines;

@@ -14,6 +14,8 @@
 //!
 //! A record is in the journal before the response goes out. The journal becomes a block when it is large or a minute old. [`verify()`]
 //! checks blocks without the cluster.
+//!
+//! `docs/decisions/0092-audit-records-are-signed-in-blocks.md` has the reasons.
 
 mod archive;
 mod block;

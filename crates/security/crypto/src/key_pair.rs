@@ -2,6 +2,8 @@
 //!
 //! Private keys are PKCS#8 (RFC 5958) and public keys SubjectPublicKeyInfo (RFC 5280), both in DER and compatible with OpenSSL.
 //! Each algorithm family has its own file.
+//!
+//! `docs/decisions/0051-libraries-of-key-pairs.md` has the reasons.
 
 mod ec;
 mod ed25519;

@@ -3,6 +3,8 @@
 //!
 //! The pages are never freed. So safe Rust is enough: a place is a `&'static mut` to 32 bytes that moves between the free list
 //! and a key. If the system fails to lock a page, it is used anyway, and [`locked_memory`] reports it to the operator.
+//!
+//! `docs/decisions/0018-keys-in-locked-pages-and-freed-memory-wiped.md` has the reasons.
 
 use crate::limits::{LOCKED_BYTES_PER_GROWTH, LOCKED_BYTES_RESERVED};
 use std::ops::Deref;

@@ -9,6 +9,8 @@
 //! header's tag 16
 //! frame  = last frame u32 | frame number u32 | IV 12 | length u32 | ciphertext | tag 16
 //! ```
+//!
+//! `docs/decisions/0091-advanced-secure-strings-are-messages-of-the-encryption-sdk.md` has the reasons.
 
 use crate::aead::{self, IV_BYTES, TAG_BYTES};
 use crate::envelope::Sealing;

@@ -2,6 +2,8 @@
 //! contains.
 //!
 //! An attacker who can change the file but cannot decrypt its keyring cannot create a proof for another hash.
+//!
+//! `docs/decisions/0037-a-snapshot-file-proves-that-a-node-saved-it.md` has the reasons.
 
 use crate::purpose::Purpose;
 use crate::record::Owner;

@@ -2,6 +2,8 @@
 //!
 //! Signed structures are built in two steps, because the keys of authorities never leave KMS: [`Unsigned`] has the bytes to sign
 //! and the request for KMS, and then adds the signature.
+//!
+//! `docs/decisions/0074-certificates-are-signed-in-two-steps.md` has the reasons.
 
 mod algorithm;
 mod certificate;

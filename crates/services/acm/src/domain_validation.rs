@@ -1,6 +1,8 @@
 //! Domain validation: how a domain's owner authorizes an account to get certificates for it.
 //!
 //! <https://docs.aws.amazon.com/acm/latest/userguide/domain-ownership-validation.html>
+//!
+//! `docs/decisions/0086-one-record-validates-a-domain-and-its-challenges.md` has the reasons.
 
 use crate::tables::CertificateRecord;
 use crate::tables::state::{AdvanceOutcome, Domain};

@@ -2,6 +2,8 @@
 //! The call returns the current version, and [`crate::renewal_stream`] the later ones.
 //!
 //! A follower uses the certificate, as AWS's load balancers do: it is in `InUseBy` until its lease ends.
+//!
+//! `docs/decisions/0089-a-follower-exports-the-certificate.md` has the reasons.
 
 use crate::limits::{FOLLOWERS_MAX, LEASE_MILLIS, LEASE_RENEWAL_MILLIS};
 use crate::operations::export_certificate::check_exportable;

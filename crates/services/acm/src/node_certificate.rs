@@ -1,5 +1,7 @@
 //! The TLS certificate that nodes present on the client port. The operator names it in the configuration, so there is
 //! no caller to authorize.
+//!
+//! `docs/decisions/0090-a-node-takes-its-certificate-from-its-own-tables.md` has the reasons.
 
 use crate::acme::check_has_key;
 use crate::operations::get_certificate::check_issued;

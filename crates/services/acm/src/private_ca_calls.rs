@@ -2,6 +2,8 @@
 //! (CreatePermission for `acm.amazonaws.com`). The first certificate needs the requester's permission instead.
 //!
 //! <https://docs.aws.amazon.com/privateca/latest/userguide/create-CA-permissions.html>
+//!
+//! `docs/decisions/0077-certificate-manager-acts-for-itself.md` has the reasons.
 
 use crate::tables::CertificateRecord;
 use crate::{Acm, AcmError, Issuer, pem};

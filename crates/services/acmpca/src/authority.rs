@@ -1,4 +1,6 @@
 //! An authority, as operations and other services see it.
+//!
+//! `docs/decisions/0074-certificates-are-signed-in-two-steps.md` explains its key.
 
 use crate::authority_arn::AuthorityArn;
 use crate::tables::{self, AuthorityRecord};

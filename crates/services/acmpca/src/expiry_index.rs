@@ -2,6 +2,8 @@
 //!
 //! [`crate::expiry`] moves certificates through the index. The counts are not in the authority's record, because a merge after a fork
 //! would take their changes for those of a user.
+//!
+//! `docs/decisions/0177-expired-certificates-stop-counting.md` has the reasons.
 
 use crate::tables::state::{CertificateCountRecord, ExpiryProgressRecord};
 use crate::tables::{self, FORMAT, IssuedRecord};

@@ -2,6 +2,8 @@
 //!
 //! A certificate names its list for good, but an authority can change its host, its directory and its `CrlType`. So only the end of
 //! a path selects a list: `ID.crl` the complete one, and `ID/PP.crl` a partition.
+//!
+//! `docs/decisions/0076-revocations-are-told-under-awss-names.md` has the reasons.
 
 use crate::limits::LIST_URL_BYTES_MAX;
 

@@ -2,6 +2,8 @@
 //!
 //! Each Region has its own log. A command adds the replica to the primary authority, and the due queue sends the key and the certificate
 //! until the other Region responds. After that the replica is an authority of its own, and only reports its status.
+//!
+//! `docs/decisions/0153-replicas-of-private-cas.md` has the reasons.
 
 use crate::authority_arn::AuthorityArn;
 use crate::limits::{REPLICA_WAIT, UNSENT_MAX};

@@ -2,6 +2,8 @@
 //!
 //! They are `NoEcho` parameters with `UsePreviousValue`, the secrets of existing access keys, and the text of the previous template.
 //! [`crate::inherited_uses`] keeps them out of new places, and [`provision::custody`] decides each write of them.
+//!
+//! `docs/decisions/0165-a-stack-knows-what-it-owns.md` has the reasons.
 
 use crate::CloudFormation;
 use crate::definition::{Definition, Submitted};

@@ -6,7 +6,7 @@
 //! # Invariants
 //!
 //! - A stack changes resources only by calls that are authorized and recorded as a client's are. (Decision 151)
-//! - A stack writes an inherited secret only over the version that it has recorded, and under that version's key. (Decision 192)
+//! - A stack writes an inherited secret only over the version that it has recorded, and under that version's key. (Decision 165)
 
 mod actor;
 mod change_set;

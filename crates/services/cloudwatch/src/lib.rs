@@ -4,6 +4,8 @@
 //! tables: [`point_retention`] adds and expires them. Each node counts the calls that it serves ([`measurements`]), and
 //! adds them to these rows twice a minute. Metrics that count down to an expiry are computed when they are read. The
 //! leader evaluates the alarms ([`alarm_evaluation`]) and publishes new states to SNS topics ([`alarm_actions`]).
+//!
+//! `docs/decisions/0098-metrics-are-rows-of-minutes.md` has the reasons.
 
 mod alarm;
 mod alarm_actions;

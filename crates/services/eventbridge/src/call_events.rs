@@ -4,6 +4,8 @@
 //! The same command records how far it has looked. A new leader continues there, and may add some calls again.
 //!
 //! <https://docs.aws.amazon.com/eventbridge/latest/userguide/eb-service-event-cloudtrail.html>
+//!
+//! `docs/decisions/0096-the-leader-matches-events-with-rules.md` has the reasons.
 
 use crate::limits::{ACCOUNT_STEPS_MAX, CALLS_BYTES, CALLS_SECONDS, LOGGED_BYTES};
 use crate::rule::RuleMatcher;

@@ -5,6 +5,8 @@
 //!
 //! Hundreds of rules with complex patterns can take seconds for one event. So an account has a limited number of steps per second. When they
 //! are used up, all its patterns count as matching. No target gets a wrong event: each delivery matches its events again.
+//!
+//! `docs/decisions/0096-the-leader-matches-events-with-rules.md` has the reasons.
 
 use crate::limits::{ACCOUNT_STEPS_MAX, EVENTS_AT_A_TIME, ROUTED_BYTES, UNRECORDED_EVENTS_MAX};
 use crate::rule::RuleMatcher;

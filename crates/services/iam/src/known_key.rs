@@ -1,4 +1,6 @@
 //! The cached state of an access key: its owner, its status and handles to its signing keys.
+//!
+//! `docs/decisions/0042-access-keys-are-remembered-per-auth-revision.md` has the reasons.
 
 use crate::limits::SIGNING_KEYS_PER_ACCESS_KEY_MAX;
 use crate::tables::{self, CredentialKind, CredentialStatus};

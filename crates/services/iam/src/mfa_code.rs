@@ -1,6 +1,8 @@
 //! Codes of MFA devices in requests of STS. The log remembers the time step of each accepted code, so no node accepts it again.
 //!
 //! <https://docs.aws.amazon.com/IAM/latest/UserGuide/id_credentials_mfa_configure-api-require.html>
+//!
+//! `docs/decisions/0118-the-log-accepts-a-code-of-an-mfa-device-once.md` has the reasons.
 
 use crate::limits::{MFA_STEPS_TOLERATED, MFA_WAIT_MILLIS, MFA_WAIT_MILLIS_MAX, WRONG_MFA_CODES_MAX};
 use crate::tables::state::{MfaUseRecord, UseMfaCodeCommand, UsedMfaCode};

@@ -1,4 +1,6 @@
 //! The custom key stores of an account: rules that several operations share, and requests to the stores.
+//!
+//! `docs/decisions/0057-a-key-store-encrypts-what-the-cluster-has-encrypted.md` explains their double encryption.
 
 use crate::key_stores::{KeyStore, StorePlace, StoreRequest};
 use crate::store_failure::StoreFailure;

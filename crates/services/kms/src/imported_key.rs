@@ -5,7 +5,7 @@
 //! The version after the current one is pending rotation and can still be replaced.
 //!
 //! Replicas of a multi-Region key receive the list of materials from the primary key. Each material must be imported
-//! into each replica ([0082](../../../../docs/decisions/0082-replicas-import-their-material.md)).
+//! into each replica ([0055](../../../../docs/decisions/0055-multi-region-keys.md)).
 
 use crate::key_deletion::{Deleted, mark_for_shredding};
 use crate::multi_region::with_next_revision;

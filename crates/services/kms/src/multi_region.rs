@@ -2,6 +2,8 @@
 //! usage and origin. Imported material must be imported into each of them.
 //!
 //! <https://docs.aws.amazon.com/kms/latest/developerguide/multi-region-keys-overview.html>
+//!
+//! `docs/decisions/0055-multi-region-keys.md` has the reasons.
 
 use crate::KmsError;
 use crate::key_name::KeyPath;

@@ -1,4 +1,6 @@
 //! Principals in key policies and grants, as records store them. [`operation::Host::principal`] finds them.
+//!
+//! `docs/decisions/0047-principals-go-by-their-unique-ids.md` has the reasons.
 
 use crate::Kms;
 use crate::tables::Principal;

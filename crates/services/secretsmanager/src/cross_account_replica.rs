@@ -2,6 +2,8 @@
 //!
 //! Both accounts consent. One creates an empty replica that names the primary secret, and the other associates it. The replica gets the
 //! versions, the description and the type. Its name, key, tags and policy are its own.
+//!
+//! `docs/decisions/0068-replicas-of-secrets.md` has the reasons.
 
 use crate::SecretsError;
 use crate::secret_id::{SecretId, arn_of_record};

@@ -2,6 +2,8 @@
 //!
 //! A comparison with a stored value reveals as much as a read to a caller who can guess. The permission to use the KMS key is not
 //! enough, because every principal of the account may use the default key.
+//!
+//! `docs/decisions/0141-decryption-needs-a-permit.md` has the reasons.
 
 use crate::operations::get_secret_value::select;
 use crate::secret_id::{SecretId, arn_of_record};

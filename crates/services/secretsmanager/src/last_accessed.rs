@@ -6,6 +6,8 @@
 //!
 //! Each recorded read writes the whole record of the secret. So an account that reads many large secrets has only some of
 //! them recorded per second.
+//!
+//! `docs/decisions/0023-reads-of-secrets-are-recorded-by-the-day.md` has the reasons.
 
 use crate::SecretsManager;
 use crate::limits::{NOTED_SECRETS_MAX, READ_RECORDS_BYTES_MAX, RECORDED_SECRETS_MAX};

@@ -1,4 +1,6 @@
 //! Pages through the secrets of an account, in an order.
+//!
+//! `docs/decisions/0071-filters-have-indexes.md` says which filters have an index, and why.
 
 use crate::filter::Filters;
 use crate::limits::{LIST_BYTES_EXAMINED_MAX, LIST_FEW_MAX, LIST_ROWS_EXAMINED_MAX, LIST_ROWS_PIECE};

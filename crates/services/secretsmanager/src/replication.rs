@@ -3,6 +3,8 @@
 //! <https://docs.aws.amazon.com/secretsmanager/latest/userguide/replicate-secrets.html>. A replica has the name,
 //! suffix, values and metadata of the primary secret, and a key in its own Region. [`crate::synchronization`] sends
 //! changes to it.
+//!
+//! `docs/decisions/0068-replicas-of-secrets.md` has the reasons.
 
 use crate::SecretsError;
 use crate::replica_comparison::{REJECTED, is_rejected_by};

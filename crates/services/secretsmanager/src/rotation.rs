@@ -3,6 +3,8 @@
 //! The leader runs one step at a time from the due queue. A step is identified by version, step and number of failures,
 //! so a late result of a previous leader changes nothing. As in AWS, functions may run a step twice.
 //! <https://docs.aws.amazon.com/secretsmanager/latest/userguide/rotate-secrets_how.html>
+//!
+//! `docs/decisions/0065-a-rotation-is-a-row-of-the-due-queue.md` has the reasons.
 
 use crate::limits::{ROTATION_FAILURES_MAX, ROTATION_RETRY_MILLIS};
 use crate::rotation_schedule::{Window, next_window, retry_window, window_after_missed};

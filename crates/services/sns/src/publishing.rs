@@ -2,6 +2,8 @@
 //!
 //! <https://docs.aws.amazon.com/sns/latest/api/API_Publish.html>,
 //! <https://docs.aws.amazon.com/sns/latest/dg/sns-message-attributes.html>
+//!
+//! `docs/decisions/0097-messages-of-topics-are-in-the-event-log.md` has the reasons.
 
 use crate::limits::{ATTRIBUTE_NAME_CHARS_MAX, MESSAGE_BYTES_MAX, SUBJECT_CHARS_MAX};
 use crate::tables::state::{NewMessage, PublishCommand, PublishReply};

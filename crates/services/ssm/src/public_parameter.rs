@@ -3,6 +3,8 @@
 //!
 //! <https://docs.aws.amazon.com/systems-manager/latest/userguide/parameter-store-public-parameters.html>. Read
 //! operations see them as parameters of the caller's account, which cannot have own parameters with such names.
+//!
+//! `docs/decisions/0070-public-parameters-are-a-view.md` has the reasons.
 
 use crate::parameter_name::ParameterName;
 use crate::tables::{self, FORMAT, ParameterRecord, ParameterType, VersionRecord};

@@ -2,6 +2,8 @@
 //!
 //! This crate decides, and fetches nothing. A node feeds it from the audit trails and the tables. At an older node, the command
 //! feeds it from LookupEvents.
+//!
+//! `docs/decisions/0197-a-history-goes-by-origin-and-version.md` has the reasons.
 
 mod activity;
 mod credentials;

@@ -4,6 +4,8 @@
 //! and Vault. [`plan::plan`] turns a source and its copy into writes, and a [`Destination`] sends them.
 //!
 //! This crate calls servers through [`api::Api`]. It prints nothing and reads no files, so the program and the node can both use it.
+//!
+//! `docs/decisions/0188-one-planner-moves-values-with-their-guards.md` has the reasons.
 
 mod describe;
 pub mod earlier;

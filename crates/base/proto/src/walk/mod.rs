@@ -3,6 +3,8 @@
 //!
 //! Messages are protobuf bytes in canonical form, as prost writes them: fields in ascending order, none unknown and
 //! none repeated.
+//!
+//! `docs/decisions/0039-one-walk-over-tables.md` has the reasons.
 
 mod check;
 mod fields;

@@ -11,6 +11,8 @@
 //! A slow call does not count for a lowered limit. If it only waits for its client to read, it also gives up its slot.
 //!
 //! The bound by free slots is the dynamic threshold of shared buffers (Choudhury and Hahne, 1998).
+//!
+//! `docs/decisions/0017-each-account-has-its-share-of-a-node.md` has the reasons.
 
 mod running_calls;
 mod unread_responses;

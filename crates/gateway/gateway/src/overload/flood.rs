@@ -2,6 +2,8 @@
 //!
 //! A flood is a standing queue, as in CoDel (RFC 8289): a backlog that stays although the node completes calls. A burst is
 //! not a flood, and neither are the calls that pile up during an election.
+//!
+//! `docs/decisions/0017-each-account-has-its-share-of-a-node.md` has the reasons.
 
 use crate::limits;
 use crate::overload::admission::Tenant;

@@ -3,6 +3,8 @@
 //! Every response is recorded. A full log stops every account, but a rejected call costs its caller nothing. Therefore a
 //! rejection beyond the rate waits until the rate allows its record. If too many rejections of a caller already wait, the
 //! next one gets neither a record nor a response: its stream is reset, or its connection closed.
+//!
+//! `docs/decisions/0025-refused-calls-have-a-rate.md` has the reasons.
 
 use crate::overload::network::Network;
 use crate::{limits, metrics};

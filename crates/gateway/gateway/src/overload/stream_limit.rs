@@ -2,6 +2,8 @@
 //!
 //! When a node fails, all its streams arrive at the others together. They wait here, and not in the queues of
 //! [`crate::overload::admission`], which stay free for calls.
+//!
+//! `docs/decisions/0212-memory-limits-streams.md` has the reasons.
 
 use crate::failure::Failure;
 use crate::limits;

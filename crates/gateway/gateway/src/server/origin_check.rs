@@ -5,6 +5,8 @@
 //! Browsers send `Origin` with every POST. A GET has none if it goes to the page's own origin, or if it loads an image or
 //! follows a link of any page. The first has the page's name in `Host`, the others are `cross-site` or `same-site` in
 //! `Sec-Fetch-Site`. <https://fetch.spec.whatwg.org/#origin-header> <https://www.w3.org/TR/fetch-metadata/>
+//!
+//! `docs/decisions/0011-several-regions-in-one-process.md` has the reasons.
 
 use crate::failure::Failure;
 use crate::server::request::text;

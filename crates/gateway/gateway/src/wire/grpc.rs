@@ -3,6 +3,8 @@
 //! The frame of a message is removed here and not by tonic's server. A signature covers the message as it was sent, and
 //! errors in a frame are returned, counted and recorded like all others.
 //! <https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md>
+//!
+//! `docs/decisions/0001-service-crate.md` has the reasons.
 
 use super::codec::Form;
 use super::{headers, status, token_exchange, watch};

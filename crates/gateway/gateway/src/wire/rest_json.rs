@@ -2,6 +2,8 @@
 //! RAM and Roles Anywhere use it.
 //!
 //! <https://smithy.io/2.0/aws/protocols/aws-restjson1-protocol.html>. The tables in the crate `proto` say where each member is.
+//!
+//! `docs/decisions/0039-one-walk-over-tables.md` has the reasons.
 
 use super::{aws_json, form, status};
 use crate::call::signature;

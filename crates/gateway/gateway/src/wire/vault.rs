@@ -4,6 +4,8 @@
 //! Each request becomes calls of KMS by the owner of its token. They pass the pipeline of every call, so permissions, request rates
 //! and audit records are those of KMS. The transit key `app` is the KMS key with the alias `alias/app`.
 //! <https://developer.hashicorp.com/vault/api-docs/secret/transit>
+//!
+//! `docs/decisions/0113-a-vault-token-is-a-signature.md` has the reasons.
 
 mod calls;
 mod cleartext;

@@ -2,6 +2,8 @@
 //!
 //! A ticket is the node's root key, sealed under the cluster's keyring. It is on the node's disk, in a file of its own. The other nodes
 //! decrypt it only if no other process runs as this node, and the request comes from the node's address.
+//!
+//! `docs/decisions/0110-peers-open-a-nodes-ticket.md` has the reasons.
 
 use crate::identity::Identity;
 use crate::peer_tls;

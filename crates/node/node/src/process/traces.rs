@@ -1,6 +1,8 @@
 //! Exports the spans of calls to a collector, by OTLP over gRPC.
 //!
 //! <https://opentelemetry.io/docs/specs/otlp/>
+//!
+//! `docs/decisions/0100-traces-cross-nodes-in-proposals.md` has the reasons.
 
 use crate::Config;
 use crate::base::limits::TRACES_TIMEOUT;

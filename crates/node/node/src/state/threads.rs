@@ -1,5 +1,7 @@
 //! Separate threads for the consensus and for callers. Heartbeats, votes, the log and responses to peers never wait for busy
 //! callers.
+//!
+//! `docs/decisions/0020-threads-for-the-consensus-and-for-callers.md` has the reasons.
 
 use crate::NodeError;
 use crate::base::limits;

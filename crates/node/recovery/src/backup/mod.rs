@@ -1,4 +1,6 @@
 //! Backups in a bucket: their objects, and how one is saved, read and drilled. `backup_catalogue` has their records.
+//!
+//! `docs/decisions/0112-backups-have-keys-that-expire.md` has the reasons.
 
 mod chunks;
 mod drill;

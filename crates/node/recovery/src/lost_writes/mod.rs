@@ -2,6 +2,8 @@
 //!
 //! `histories` tells which side has changed a row, `plan` lists what can be brought back, and `merge` does that. Then
 //! `remainder` compares again, and names every difference that is left. A retry finds what is still missing.
+//!
+//! `docs/decisions/0164-a-fork-keeps-the-keys-of-both-sides.md` has the reasons.
 
 mod accounts;
 mod change;

@@ -3,6 +3,8 @@
 //! A missing resource comes back whole, by one command of its service. An existing one gets a new version by the service's
 //! operation, and keeps its history and its guards. Restores and merges first [compare](RestoreContext::compare), then decide
 //! whether the differences are acceptable, and then [write](RestoreContext::write).
+//!
+//! `docs/decisions/0191-a-value-is-restored-with-its-guards.md` has the reasons.
 
 use super::guard_comparison::{Difference, Guard, Move, is_in_policies};
 use super::resources::{RestoreContext, Restored, UNCHANGED};

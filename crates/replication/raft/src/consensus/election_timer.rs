@@ -1,4 +1,6 @@
 //! Starts the first election after a leader falls silent. openraft's own timer starts the later ones.
+//!
+//! `docs/decisions/0045-ticks-run-only-near-an-election.md` has the reasons.
 
 use super::core::Observed;
 use super::types::Raft;

@@ -3,6 +3,8 @@
 //!
 //! Each append costs every node a message, a sync and a commit of its tables, however many entries it has. A group never waits for
 //! more writes.
+//!
+//! `docs/decisions/0157-writes-and-reads-gather-under-load.md` has the reasons.
 
 use super::core::WriteFailure;
 use super::types::{Proposed, Raft};

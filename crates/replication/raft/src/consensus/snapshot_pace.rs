@@ -1,6 +1,8 @@
 //! Defers large snapshots until the log has grown by their size (Ongaro's dissertation, 5.1.2).
 //!
 //! A snapshot copies all tables. At a fixed interval, the cost of each write would grow with them.
+//!
+//! `docs/decisions/0184-large-snapshots-are-paced.md` has the reasons.
 
 /// A snapshot up to this size is cheap, and never deferred.
 const SMALL_BYTES: u64 = 16 << 20;

@@ -8,6 +8,8 @@
 //! ```text
 //! slot = count of writes (8 bytes) · index + 1, or 0 for none (8 bytes) · checksum (8 bytes)
 //! ```
+//!
+//! `docs/decisions/0013-a-disk-that-cannot-be-trusted.md` has the reasons.
 
 use std::fs::{File, OpenOptions};
 use std::os::unix::fs::FileExt;

@@ -1,4 +1,6 @@
 //! The options of RocksDB. The defaults are small, because many nodes share a machine in development.
+//!
+//! `docs/decisions/0122-files-have-their-index-in-memory.md` has the reasons.
 
 use rocksdb::{BlockBasedOptions, Cache, DBCompressionType, DBRecoveryMode, Options};
 

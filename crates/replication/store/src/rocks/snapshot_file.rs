@@ -8,6 +8,8 @@
 //! detected too. Compression makes up for the tables, whose encrypted values the database cannot compress.
 //!
 //! All offsets and sizes that this module takes or returns are those of the plaintext. Damage is [`ErrorKind::InvalidData`].
+//!
+//! `docs/decisions/0218-snapshot-files-are-encrypted.md` has the reasons.
 
 use std::fs::File;
 use std::io::{Cursor, Error, ErrorKind, Read, Result, Write};

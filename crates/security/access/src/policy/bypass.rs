@@ -3,6 +3,8 @@
 //! AWS authorizes each action alone, and a read of a path only on the path. So four actions return a parameter's value, and a Deny of
 //! one leaves the others open. The policies of `lockstep access grant` allow them only if this key is false. Policies that do not
 //! name the key behave as in AWS, and nothing computes it for them.
+//!
+//! `docs/decisions/0223-a-grant-declines-calls-that-bypass-a-deny.md` has the reasons.
 
 use super::{Policies, Request, is_always_denied};
 

@@ -6,6 +6,8 @@
 //! <https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_evaluation-logic.html>,
 //! <https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_evaluation-logic-cross-account.html>,
 //! <https://docs.aws.amazon.com/kms/latest/developerguide/policy-evaluation.html>
+//!
+//! `docs/decisions/0046-own-policy-engine.md` has the reasons.
 
 use super::document::Policy;
 use super::principal::{NamedAs, PrincipalKind, grantee_names};

@@ -4,6 +4,8 @@
 //!
 //! <https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_condition-keys.html>,
 //! <https://docs.aws.amazon.com/service-authorization/latest/reference/>
+//!
+//! `docs/decisions/0193-unknown-condition-keys-are-withheld.md` has the reasons.
 
 use Availability::{Absent, OfPrincipal, Supplied, Withheld};
 use std::borrow::Cow;

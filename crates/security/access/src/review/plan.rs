@@ -1,6 +1,8 @@
 //! Plans a grant or a revocation: what one identity can do with many values.
 //!
 //! The identity already has the policies that it would have after the change. Each call is evaluated as in the search for readers.
+//!
+//! `docs/decisions/0194-the-node-plans-grants-and-revocations.md` has the reasons.
 
 use super::actor::{ANY, Actor};
 use super::bypass::Bypass;

@@ -2,6 +2,8 @@
 //!
 //! A token is signed with an access key, and the cluster does not store it. So it ends with that key, on every node. Its signing
 //! key is derived for a name that no service has, so neither a request's signature nor a token for Vault's API can become one.
+//!
+//! `docs/decisions/0147-bearer-tokens.md` has the reasons.
 
 use super::authorization::Authorization;
 use super::canonical::{self, TERMINATOR};

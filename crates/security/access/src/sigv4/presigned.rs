@@ -1,6 +1,8 @@
 //! Presigned URLs: requests with the signature in the query string.
 //!
 //! <https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_sigv-authentication-methods.html>
+//!
+//! `docs/decisions/0027-a-presigned-url-holds-for-fifteen-minutes.md` has the reasons.
 
 use super::authorization::{ALGORITHM, Authorization};
 use super::canonical;

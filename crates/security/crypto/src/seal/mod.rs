@@ -1,4 +1,6 @@
 //! Seals: they protect the keyring's file on disk.
+//!
+//! `docs/decisions/0109-seals-wrap-a-root-key.md` has the reasons.
 
 mod dev;
 mod generated_key;

@@ -5,6 +5,8 @@
 //! ```text
 //! stanza: kind "shares-mac" | no detail | HMAC-SHA256(MAC key, root key)
 //! ```
+//!
+//! `docs/decisions/0037-a-snapshot-file-proves-that-a-node-saved-it.md` has the reasons.
 
 use crate::kdf::{self, SALT_BYTES};
 use crate::locked::LockedKey;

@@ -13,7 +13,7 @@ pub(crate) const ACCOUNTS_MAX: u64 = 10_000;
 pub(crate) const ORDERS_PER_ACCOUNT_MAX: u64 = 10_000;
 
 /// How long a nonce is accepted, in milliseconds. The Raft log remembers the outcome of a proposal for longer, so it
-/// detects every replay of a request whose nonce is still valid: see decision 79.
+/// detects every replay of a request whose nonce is still valid: see decision 80.
 pub(crate) const NONCE_MILLIS: u64 = 4 * 60 * 1000;
 
 /// How long a domain validation looks for its DNS record, in milliseconds: 72 hours, as for certificates.

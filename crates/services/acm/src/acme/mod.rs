@@ -3,6 +3,8 @@
 //! Follows <https://docs.aws.amazon.com/acm/latest/userguide/acm-acme.html>. The crate `acme` implements the protocol. A private
 //! CA issues the certificates: the endpoint's tag `lockstep:certificate-authority` names it. Without the tag, development clusters use
 //! their issuer of public certificates. As in AWS, a name needs no challenge once its domain validation has found the DNS record.
+//!
+//! `docs/decisions/0080-domain-validations-say-which-names-acme-clients-get.md` has the reasons.
 
 mod allowed_names;
 mod apply;

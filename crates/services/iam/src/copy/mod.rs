@@ -14,6 +14,8 @@
 //!
 //! A copy never goes back. If the [`versions`] show that the home lacks a change, the copy puts the account on [`hold`]
 //! until the home has run a [`merge`].
+//!
+//! `docs/decisions/0084-a-cluster-copies-identities-from-their-home.md` has the reasons.
 
 mod changes;
 mod command;

@@ -1,4 +1,6 @@
 //! Single sign-on: people get role sessions from an OpenID Connect provider, with the node as its client.
+//!
+//! `docs/decisions/0150-the-node-is-the-client-of-the-provider.md` has the reasons.
 
 mod flow;
 mod history;

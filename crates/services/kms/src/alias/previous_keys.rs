@@ -1,5 +1,7 @@
 //! The keys that an alias has named before. To clients of Vault's transit API they are older versions of one key, so
 //! their ciphertexts decrypt under the alias. KMS's own API rejects those, as AWS does.
+//!
+//! `docs/decisions/0113-a-vault-token-is-a-signature.md` has the reasons.
 
 use crate::key_name::{AliasPath, KeyName, KeyPath};
 use crate::limits::PREVIOUS_KEYS_MAX;

@@ -3,6 +3,8 @@
 //! A history is linearizable if the calls on each resource are. Those on a parameter or secret are checked together when the run
 //! discards it. Its name or ARN is never used again, so a write that takes effect even later changes no response. Keys last for the whole
 //! run, and have a [`Frontier`].
+//!
+//! `docs/decisions/0215-the-checker-forgets-what-it-has-checked.md` has the reasons.
 
 use super::frontier::{Failure, Frontier};
 use super::linear;

@@ -3,6 +3,8 @@
 //! A node is also quarantined when the others are wrong: when their disks were rolled back, or their site was promoted without this
 //! node's last writes. So a peer must prove that the cluster has all that this node has acknowledged. Without that proof, the
 //! database is saved as a file of lost writes.
+//!
+//! `docs/decisions/0224-no-repair-destroys-the-last-copy.md` has the reasons.
 
 use super::rebuild::Peers;
 use crate::base::messages::v1::CompareHistoryRequest;

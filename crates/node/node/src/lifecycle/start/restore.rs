@@ -4,6 +4,8 @@
 //! become the tables once the whole file and its proof are verified. The node continues the cluster in a new incarnation, with a
 //! new node id and, unless the operator keeps it, a new CA. As with a bootstrap, it is a member once its identity is on disk; a failed restore leaves an empty
 //! directory, and a crash leaves the bootstrap marker.
+//!
+//! `docs/decisions/0015-a-restore-begins-another-incarnation.md` has the reasons.
 
 use crate::base::messages::v1::{BackupHead, RestoreCluster, RestoreSnapshotRequest};
 use crate::lifecycle::start::bootstrap::new_authority;

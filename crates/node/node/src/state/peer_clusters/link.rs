@@ -1,4 +1,6 @@
 //! The gRPC client for the cluster of another Region. It fails over between its nodes, and backs off if all fail.
+//!
+//! `docs/decisions/0056-clusters-send-each-other-commands.md` has the reasons.
 
 use super::heartbeat::Heard;
 use crate::NodeError;

@@ -1,4 +1,6 @@
 //! Calls the leader once a second, so that a node is ready only while it could serve a client.
+//!
+//! `docs/decisions/0202-a-node-observes-its-health.md` has the reasons.
 
 use crate::base::limits;
 use crate::state::member::Member;

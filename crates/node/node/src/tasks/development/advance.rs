@@ -1,4 +1,6 @@
 //! Advances the time of one Region of a development cluster.
+//!
+//! `docs/decisions/0058-the-time-of-a-development-cluster-can-be-advanced.md` has the reasons.
 
 use crate::state::member::Member;
 use crate::tasks::hosting::due_queue::{self, JobError};

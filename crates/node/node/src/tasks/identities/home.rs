@@ -2,6 +2,8 @@
 //!
 //! The other Regions of a development cluster look into the home Region's tables. The gateway lets a call to them join a read
 //! barrier of the home Region first, so that they see every revocation that was acknowledged before the call began.
+//!
+//! `docs/decisions/0011-several-regions-in-one-process.md` has the reasons.
 
 use crate::state::member::Member;
 use access::{Caller, Conditions, DenialReport, Directory, IssueError, IssuedSession, Rights, ServiceSession};

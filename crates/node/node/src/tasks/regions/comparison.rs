@@ -3,6 +3,8 @@
 //! Both leaders learn of a fork from the heartbeats, and each compares the resources in its own tables. So a resource that only one
 //! side has is found, too. Progress is kept in memory, and a new leader starts over. Differences that need a person are stored,
 //! and checked again until they are gone.
+//!
+//! `docs/decisions/0200-replicas-are-compared-after-a-fork.md` has the reasons.
 
 use super::error::RegionError;
 use super::resources::{self, Resource};

@@ -2,6 +2,8 @@
 //!
 //! One commit restores the default and emits an event with the previous policy. So the owner learns of every reset, and the policy is
 //! not lost with the command's response.
+//!
+//! `docs/decisions/0210-the-operator-resets-policies.md` has the reasons.
 
 use crate::NodeError;
 use crate::base::limits;

@@ -3,6 +3,8 @@
 //! A node that has moved, or that has no leader, exchanges addresses with every member that it reaches. Each side calls a member at a
 //! new address once its key responds there, and no longer at the old one: a clone does not displace its original. That restores the
 //! links without a leader. The node then records its addresses in the tables, and the reconciler copies them to the membership.
+//!
+//! `docs/decisions/0029-members-know-each-other-by-their-keys.md` has the reasons.
 
 use crate::NodeError;
 use crate::base::limits;

@@ -1,5 +1,7 @@
 //! Recovery of a cluster that has lost its majority permanently: the state of the surviving node, and the first command of the
 //! new incarnation.
+//!
+//! `docs/decisions/0107-one-node-continues-the-cluster.md` has the reasons.
 
 use crate::NodeError;
 use crate::base::limits;

@@ -1,4 +1,6 @@
 //! Asks the voters before they change, and sees the change committed. [`membership::voters`] has the rule.
+//!
+//! `docs/decisions/0203-voters-are-asked-before-they-change.md` has the reasons.
 
 use super::status;
 use crate::NodeError;

@@ -2,6 +2,8 @@
 //! the keyring.
 //!
 //! The leader keeps no state between steps. A new leader starts at the first row and skips what is done.
+//!
+//! `docs/decisions/0031-the-log-names-the-next-keyring-before-any-node-stores-it.md` has the reasons.
 
 use crate::NodeError;
 use crate::base::limits;

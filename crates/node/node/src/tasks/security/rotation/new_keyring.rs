@@ -3,6 +3,8 @@
 //! The log announces a version, a majority of the voters store it beside the committed one, and the log commits it. Each node
 //! replaces its file when it applies the commit. A node that was down fetches the version then. An interrupted change has sealed
 //! nothing; the next change generates a new version. [`membership::keyring`] has the rules for a change of the voters meanwhile.
+//!
+//! `docs/decisions/0031-the-log-names-the-next-keyring-before-any-node-stores-it.md` has the reasons.
 
 use crate::NodeError;
 use crate::base::limits;

@@ -6,6 +6,8 @@
 //! 3. When all running nodes have reported, the shred run adds an epoch. A node that was down takes step 1 before it fetches that.
 //! 4. The node writes a ticket under the new epoch.
 //! 5. When all nodes have reported, the shred run replaces the disk keys.
+//!
+//! `docs/decisions/0220-an-operators-shred-replaces-the-root-keys.md` has the reasons.
 
 use super::shredding::node_name;
 use crate::NodeError;

@@ -2,6 +2,8 @@
 //!
 //! A run adds an epoch to the keyring, and retires all epochs before it (`epoch_retirement`). When no node has them on its disk, it has
 //! the disk keys replaced (`deleted_values`). The leader keeps no state between steps, so a new leader continues the run.
+//!
+//! `docs/decisions/0111-a-shred-run-retires-the-epochs-of-deleted-keys.md` has the reasons.
 
 use crate::NodeError;
 use crate::base::limits;
