@@ -158,7 +158,8 @@ async fn the_pages_commands_bring_back_a_secret_a_parameter_a_key_and_everything
         let outcome = done["resources"][0]["outcome"].as_str().context("an outcome")?;
         ensure!(outcome.starts_with("restored"), "{prefix}: {done}");
     }
-    let records = std::fs::read_to_string(&cluster.zones()[2].log)?.matches("StartRestoreJob").count();
+    let count = || Some(std::fs::read_to_string(&cluster.zones()[2].log).ok()?.matches("StartRestoreJob").count());
+    let records = until("the log has the audit records", TIMEOUT, || count().filter(|records| *records >= 3))?;
     ensure!(records == 3, "{records} audit records of 3 restores");
     check(&client, "first", &key, blob.clone()).await?;
 
