@@ -1,4 +1,4 @@
-//! Measures how often `lockstep check` finds a fault under `lockstep dev --chaos`.
+//! Measures how often `lockstep check` finds a fault under `lockstep dev --chaos`. `docs/check.md` has the results.
 #![allow(clippy::print_stdout, reason = "the table is the result")]
 
 use super::relay::{Mode, Protocol, Relay};
@@ -17,7 +17,7 @@ const RUNS: u64 = 20;
 const RUNS_AT_ONCE: usize = 5;
 /// Selects the faults whose name contains one of these words, which are separated by commas.
 const FILTER_VARIABLE: &str = "LOCKSTEP_TEST_FAULTS";
-/// The load of a run with a proxy ends early, since its fault begins in this time. A longer one could only find more.
+/// The load of a run with stale reads ends early, since its fault begins in this time. A longer one could only find more.
 const PROXY_SECONDS: &str = "15";
 const CUT_OFF_AFTER: Duration = Duration::from_secs(8);
 const CUT_OFF_TIME: Duration = Duration::from_secs(4);
@@ -31,21 +31,19 @@ enum Fault {
     Proxy(Mode),
 }
 
-/// The bugs that break a promise of the command, and that need neither a lost sync nor a read replica.
-const BUGS: [&str; 9] = [
+/// The bugs that break a promise of the command, and that need neither a lost sync nor a read replica. Two stand for all that need
+/// messages to be held back.
+const BUGS: [&str; 6] = [
     "read-without-barrier",
     "confirm-any-vote",
     "forget-previous",
     "repeat-proposals",
     "apply-twice-after-restart",
     "lead-before-own-entry",
-    "join-round-already-sent",
-    "lagging-term",
-    "credit-late-ack",
 ];
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "a measurement of an hour"]
+#[ignore = "a measurement of 45 minutes"]
 async fn how_often_each_fault_is_found() -> Result<()> {
     let modes = [Mode::DeposedLeader, Mode::Caching, Mode::DroppingRotations];
     let proxies = modes.into_iter().flat_map(|mode| [Protocol::Grpc, Protocol::AwsJson].map(mode)).map(Fault::Proxy);
@@ -84,7 +82,9 @@ async fn exit_code(fault: Fault, seed: u64) -> Result<i32> {
     if let Fault::Proxy(mode) = fault {
         let relay = Relay::start(&endpoints[0], mode).await?;
         endpoints[0].clone_from(&relay.endpoint);
-        check.args(["--seconds", PROXY_SECONDS]);
+        if !matches!(mode, Mode::DroppingRotations(_)) {
+            check.args(["--seconds", PROXY_SECONDS]);
+        }
         tokio::spawn(async move {
             sleep(CUT_OFF_AFTER).await;
             relay.set_cut_off(matches!(mode, Mode::DeposedLeader(_)));

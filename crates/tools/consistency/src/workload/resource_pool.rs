@@ -551,8 +551,9 @@ impl Slot {
         }
         if !only_reads {
             calls.extend([(7, Call::DisableKey), (12, Call::EnableKey)]);
+            // A run of a minute then makes about five rotations by each protocol at each of three endpoints.
             if self.versions < ROTATIONS_MAX {
-                calls.push((2, Call::RotateKey));
+                calls.push((6, Call::RotateKey));
             }
         }
 
