@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 pub use crate::envelope::state::{DropOldEvents, EventRecord};
 pub use blanking::{blank, has_content_of};
-pub use space::{bytes, bytes_by_account};
+pub use space::bytes_by_account;
 
 /// How many events a Region keeps. At 500 bytes each, about 50 MB.
 pub const EVENTS_MAX: u64 = 100_000;

@@ -13,11 +13,6 @@ const KEPT_MILLIS: u64 = DAY_MILLIS;
 /// The events that one command drops. Each is read, and can have 256 KiB.
 const DROPPED_MAX: usize = 256;
 
-/// The size of all events.
-pub fn bytes(view: &dyn View) -> u64 {
-    LogHeader::of(view).bytes
-}
-
 /// The size of each account's events. Costs a scan for each.
 pub fn bytes_by_account(view: &dyn View) -> Vec<(AccountId, u64)> {
     let table = Key::cluster(Table::EventShares);
@@ -101,6 +96,6 @@ mod tests {
         assert_eq!(positions, [2, 4]);
         assert!(!command.has_effect(now, &tables));
         assert!(!can_resume(&tables, &large, 0) && can_resume(&tables, &other, 0));
-        assert_eq!(bytes_by_account(&tables).iter().map(|(_, bytes)| bytes).sum::<u64>(), bytes(&tables));
+        assert_eq!(bytes_by_account(&tables).iter().map(|(_, bytes)| bytes).sum::<u64>(), LogHeader::of(&tables).bytes);
     }
 }

@@ -202,7 +202,7 @@ pub(crate) async fn learn_of_removal(member: Arc<Member>) {
                     tracing::error!(
                         peer = peer.name,
                         "the cluster knows this node by another key: its identity file is older than its last renewal. \
-                         Put the newer file back, or replace the node"
+                         Put the newer file back and run `lockstep operator rebuild`, or replace the node"
                     );
                 }
                 _ => {}
