@@ -85,6 +85,42 @@ fn the_index_lists_each_decision_record_by_its_title() {
     );
 }
 
+/// Returns the numbers of the decision records that a text cites, by their paths or as "decisions N and M".
+fn cited_decisions(text: &str) -> Vec<u32> {
+    let text = text.to_lowercase();
+    let words: Vec<&str> = text.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
+
+    let mut numbers = Vec::new();
+    for following in words.split(|word| matches!(*word, "decision" | "decisions")).skip(1) {
+        let listed = following.iter().filter(|word| **word != "and");
+        numbers.extend(listed.map_while(|word| word.parse::<u32>().ok()));
+    }
+    numbers
+}
+
+/// Whoever changes the code should find its record, and should not be sent to one that was merged into another.
+#[test]
+fn the_code_cites_each_decision_record_and_no_other() {
+    let files = std::fs::read_dir(checkout().join("docs/decisions")).expect("the directory of the records");
+    let names = files.map(|file| file.expect("a file").file_name().to_string_lossy().into_owned());
+    let records: BTreeSet<u32> = names.filter_map(|name| name.split('-').next()?.parse().ok()).collect();
+
+    // Only comments count, because the console's redirects name records that no longer exist.
+    let mut cited = BTreeSet::from_iter(cited_decisions(&read("deploy/helm/templates/nodes.yaml")));
+    for path in ["crates", "tests"].iter().flat_map(|directory| rust_files(&checkout().join(directory))) {
+        let source = std::fs::read_to_string(path).expect("a source is UTF-8");
+        for comment in source.lines().filter(|line| line.trim_start().starts_with("//")) {
+            cited.extend(cited_decisions(comment));
+        }
+    }
+
+    let uncited: Vec<_> = records.difference(&cited).collect();
+    assert!(uncited.is_empty(), "cite the decisions {uncited:?} in the opening comments of their modules");
+
+    let missing: Vec<_> = cited.difference(&records).collect();
+    assert!(missing.is_empty(), "comments cite the decisions {missing:?}, which have no record");
+}
+
 /// Returns the sources below `crates` whose code contains one of the words. Omits generated sources and the crates in `without`.
 fn files_with(words: &[&str], without: &[String]) -> BTreeSet<PathBuf> {
     let root = checkout();
