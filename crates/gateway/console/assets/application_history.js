@@ -11,7 +11,7 @@ import { ask, button, byline, h, notice, problem, section, time } from './ui.js'
 
 /** Changes of an environment, and parameters of a change, that are drawn before the rest is asked for. */
 const FIRST_ITEMS = 5;
-const SECRET_ACTIONS = ['GetSecretValue', 'UpdateSecretVersionStage', 'DestroySecretVersion'].map((action) => `secretsmanager:${action}`);
+const SECRET_ACTIONS = ['GetSecretValue', 'PutSecretValue', 'UpdateSecretVersionStage', 'DestroySecretVersion'].map((action) => `secretsmanager:${action}`);
 
 /** @typedef {{ Name: string, Version: number, PreviousVersion?: number }} Written */
 /** @typedef {{ Id: string, Date: number, Author?: string, Parameters: Written[] }} Change */

@@ -62,7 +62,7 @@ export function timeline(access, versions, authors) {
     const previous = sorted.slice(sorted.indexOf(version) + 1).find((one) => !isPending(one.VersionStages));
     const stages = (version.VersionStages ?? []).map((stage) => h('span', { class: `tag ${isCurrent ? 'on' : ''}` }, stage));
     const action = current && version.CreatedDate <= current.CreatedDate ? 'Roll back' : 'Make current';
-    const why = access.why['secretsmanager:UpdateSecretVersionStage'];
+    const why = needsCopy(access, version) ? undefined : access.why['secretsmanager:UpdateSecretVersionStage'];
     const author = authors.find(({ VersionId }) => VersionId === version.VersionId)?.Author;
     const destroy = async () => (await import('./secret_destruction.js')).askToDestroy(access.SecretId, version);
     return h('li', { class: isCurrent && 'on' },
@@ -79,6 +79,15 @@ export function timeline(access, versions, authors) {
   return [line(staged), others.length > 0 && h('details', {}, h('summary', {}, `Older versions (${others.length})`), line(others))];
 }
 
+/**
+ * A write grant may not move a label, so it stores the value again. A copy of a pending version would not finish its rotation.
+ * @type {(access: Access, version: Version) => boolean}
+ */
+function needsCopy({ why }, version) {
+  const mayCopy = !why['secretsmanager:GetSecretValue'] && !why['secretsmanager:PutSecretValue'] && !isPending(version.VersionStages);
+  return mayCopy && Boolean(why['secretsmanager:UpdateSecretVersionStage']);
+}
+
 /** @type {(access: Access, from: Version, to: Version) => HTMLElement} */
 function hiddenChange({ read }, from, to) {
   const compare = async () => {
@@ -90,12 +99,20 @@ function hiddenChange({ read }, from, to) {
 
 /** @type {(access: Access, action: string, current: Version | undefined, version: Version) => void} */
 function promote(access, action, current, version) {
-  const about = h('p', {}, 'Applications get the version stored ', time(version.CreatedDate), ' from now on. This does not change a password in a database.');
+  const isCopy = needsCopy(access, version);
+  const about = h('p', {}, 'Applications get the version stored ', time(version.CreatedDate), ' from now on. ',
+    isCopy && 'Its value is stored again, as a new version. ', 'This does not change a password in a database.');
   const change = current && !access.why['secretsmanager:GetSecretValue'] && hiddenChange(access, current, version);
   ask('Make this version current?', action, [about, change], async () => {
     const { changeSecret } = await import('./value_write.js');
-    const move = { VersionStage: 'AWSCURRENT', MoveToVersionId: version.VersionId, RemoveFromVersionId: current?.VersionId };
-    await changeSecret('UpdateSecretVersionStage', { SecretId: access.SecretId, ...move }, current?.VersionId);
+    const { SecretId } = access;
+    if (isCopy) {
+      const { SecretString, SecretBinary } = await access.read(version.VersionId);
+      await changeSecret('PutSecretValue', { SecretId, SecretString, SecretBinary, ClientRequestToken: crypto.randomUUID() }, current?.VersionId);
+    } else {
+      const move = { VersionStage: 'AWSCURRENT', MoveToVersionId: version.VersionId, RemoveFromVersionId: current?.VersionId };
+      await changeSecret('UpdateSecretVersionStage', { SecretId, ...move }, current?.VersionId);
+    }
     notice('Applications get this version from now on.');
     await refresh();
   });
