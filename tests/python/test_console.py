@@ -63,7 +63,7 @@ def browser():
 
 
 def test_a_key_is_created_and_used(browser, unique):
-    browser.sign_in()
+    browser.sign_in().open("keys")
     browser.press("Create key")
     browser.fill("alias", f"orders-{unique}")
     browser.press("Create key", "form")
@@ -341,7 +341,7 @@ def test_the_leader_is_killed_while_the_page_is_open(browser):
 def test_everything_works_by_keyboard(browser, unique):
     """Finds each control by Tab alone."""
     driver = browser.driver
-    driver.get(CONSOLE)
+    driver.get(f"{CONSOLE}{REGION}/keys")
     browser.one(".gate")
     browser.reach("Continue as account root").send_keys(Keys.ENTER)
     browser.one(".frame")

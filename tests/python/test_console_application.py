@@ -2,6 +2,9 @@
 
 import contextlib
 import json
+import os
+import pathlib
+import subprocess
 import uuid
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -12,9 +15,12 @@ from browser import CONSOLE
 from conftest import ENDPOINT, REGION, make_client
 from identities import policy
 from selenium.webdriver.common.keys import Keys
-from waiting import wait_for
+from selenium.webdriver.support.select import Select
+from waiting import SECONDS_MAX, wait_for
 
 MARKUP = "<img src=x onerror=alert(1)><b>&amp;"
+#: What Safari leaves to a page on a phone that is 390 pixels wide, less the console's command line.
+PHONE_HEIGHT = 664 - 40
 #: Fails the calls whose target and body match a pattern. With `isSent`, the node gets them, and only the response is lost.
 FAIL_CALLS = """
 const [pattern, status, isSent] = arguments;
@@ -63,6 +69,18 @@ def new_user(name: str) -> tuple[str, str]:
     return key["AccessKeyId"], key["SecretAccessKey"]
 
 
+def printed_port(page: ApplicationPage) -> str:
+    """Copies the page's command, and has a shell run it."""
+    page.one(".run .copy").click()
+    command = wait_for(lambda: page.clipboard() == page.text(".run code") and page.clipboard())
+    directory = pathlib.Path(os.environ["LOCKSTEP_TEST_PROGRAM"]).parent
+    environment = {**os.environ, "PATH": f"{directory}:{os.environ['PATH']}"}
+    script = command.removesuffix("COMMAND") + "printenv PORT"
+    done = subprocess.run(["sh", "-c", script], env=environment, capture_output=True, text=True, timeout=SECONDS_MAX)
+    assert done.returncode == 0, done.stderr
+    return done.stdout.strip()
+
+
 @contextlib.contextmanager
 def failing(page: ApplicationPage, pattern: str, status: int = 400, is_sent: bool = False) -> Iterator[None]:
     page.run(FAIL_CALLS, pattern, status, is_sent)
@@ -102,6 +120,13 @@ def developer_browser(developer_key: tuple[str, str]) -> Iterator[ApplicationPag
 def root_browser() -> Iterator[ApplicationPage]:
     with browser(dark=True, width=390) as page:
         yield page.sign_in()
+
+
+@pytest.fixture(scope="module")
+def guest() -> Iterator[ApplicationPage]:
+    """Each test signs in to an account of its own."""
+    with browser() as page:
+        yield page
 
 
 def without_draft(page: ApplicationPage) -> ApplicationPage:
@@ -168,6 +193,111 @@ def test_applications_and_siblings_are_suggested(root, shop):
     root.enter("[name=path]", MARKUP)
     root.click("Open")
     assert f"{MARKUP} is not a folder" in root.text(".problem")
+
+
+def test_the_console_opens_on_applications_once_there_is_one():
+    account = ("444455556666", "any")
+    own_secrets, own_ssm = make_client("secretsmanager", *account), make_client("ssm", *account)
+    with browser() as page:
+        own_ssm.put_parameter(Name="/alone", Value="1", Type="String")
+        own_secrets.create_secret(Name="prod/tls.p12", SecretBinary=b"\xff")
+        assert page.sign_in(*account).text("h1") == "Keys"
+
+        own_secrets.create_secret(Name="prod/billing", SecretString="{}")
+        assert page.sign_in(*account).text("h1") == "Applications"
+
+        own_secrets.delete_secret(SecretId="prod/billing")
+        own_ssm.put_parameter(Name="/app/PORT", Value="1", Type="String")
+        assert page.sign_in(*account).text("h1") == "Applications"
+
+
+@pytest.mark.parametrize(("parameters", "expected"), [
+    (["/app/PORT", "/app/db/password"], [["/app"]]),
+    (["/app/db/password"], [["/app"]]),
+    (["/shop/dev/PORT", "/shop/prod/PORT"], [["/shop/dev", "/shop/prod"]]),
+    (["/shop/PORT", "/shop/prod/PORT"], [["/shop/prod"], ["/shop"]]),
+    (["/blue/shop/PORT", "/green/shop/PORT"], [["/blue/shop", "/green/shop"]]),
+    (["/dev/PORT", "/prod/PORT"], [["/dev", "/prod"]]),
+    (["/prod/shop/db/password", "/app/PORT"], [["/prod/shop"], ["/app"]]),
+])
+def test_top_level_folders_are_listed_and_files_are_not(guest, parameters, expected):
+    account = (f"{uuid.uuid4().int % 10**12:012}", "any")
+    for name in parameters:
+        make_client("ssm", *account).put_parameter(Name=name, Value="1", Type="String")
+    for name in ("dev/keystore", "prod/keystore", "prod/shop/tls.p12"):
+        make_client("secretsmanager", *account).create_secret(Name=name, SecretBinary=b"\xff")
+    guest.sign_in(*account).settle()
+    assert [row.text.split() for row in guest.all("main .tags")] == expected
+
+
+@pytest.mark.parametrize(("kind", "prefix", "noun"), [("Parameter", "/", "parameter"), ("Secret", "", "member")])
+def test_a_new_application_is_imported_run_and_exported(developer, unique, tmp_path, kind, prefix, noun):
+    staging, prod = f"{prefix}staging/{unique}", f"{prefix}prod/{unique}"
+    developer.open("applications")
+    developer.click("New application")
+    developer.fill("name", MARKUP)
+    developer.fill("environments", "prod, staging")
+    developer.enter("dialog [name=kind]", kind)
+    developer.click("Continue", "dialog")
+    assert f"{MARKUP} is not a valid name" in developer.text("dialog .problem")
+    developer.check_accessibility()
+    developer.fill("name", unique)
+    developer.submit("Continue")
+    developer.one(".grid")
+    assert developer.texts(".grid thead a") == [prod, staging]
+    if kind == "Parameter":
+        developer.sees("There are no values yet")
+        assert developer.texts(".usage [aria-disabled]") == ["Import…"]
+
+    Select(developer.one(".usage select")).select_by_visible_text(staging)
+    developer.click("Import…")
+    developer.fill("text", "PORT=8080")
+    developer.click("Preview")
+    developer.click(f"Store 1 {noun}")
+    developer.click("Open the application")
+    assert developer.texts(".grid thead a") == [prod, staging]
+
+    Select(developer.one(".usage select")).select_by_visible_text(staging)
+    assert printed_port(developer) == "8080"
+
+    developer.driver.execute_cdp_cmd("Browser.setDownloadBehavior", {"behavior": "allow", "downloadPath": str(tmp_path)})
+    developer.click("Export…")
+    developer.click("Download")
+    file = tmp_path / f"staging-{unique}.env"
+    assert wait_for(lambda: file.exists() and file.read_text()) == "PORT='8080'\n"
+
+
+def test_the_shown_command_takes_a_name_that_looks_like_an_option(root, unique):
+    secrets.create_secret(Name=f"--{unique}", SecretString='{"port": 8080}')
+    root.visit([f"--{unique}"])
+    assert printed_port(root) == "8080"
+
+
+def test_a_long_value_is_folded_and_copied_whole(root, shop):
+    values = {"TOKEN": "🔑" * 101, "db/password": "1\n2\n3\n4"}
+    for name, value in values.items():
+        put(f"{shop.staging}/{name}", value)
+    root.visit([shop.staging])
+    root.click("Show values")
+    folded = ["8080", "🔑" * 100 + "…", "1\n2\n3…"]
+    assert root.texts(".grid .value") == folded
+    root.check_accessibility()
+
+    root.click("Unfold")
+    assert root.texts(".grid .value") == ["8080", values["TOKEN"], "1\n2\n3…"]
+    assert root.focused() == "Fold"
+    root.click("Hide values")
+    root.click("Show values")
+    assert root.texts(".grid .value") == folded
+
+    root.use("TOKEN", shop.staging, "Copy")
+    assert root.clipboard() == values["TOKEN"]
+
+
+def test_a_phone_has_the_first_value_on_its_first_screen(root, shop):
+    root.visit(shop.paths)
+    bottom = root.run("return document.querySelector('.grid td').getBoundingClientRect().bottom")
+    assert bottom <= PHONE_HEIGHT
 
 
 def test_a_shared_url_opens_the_page_and_reads_values_only_on_request(shop):
@@ -429,6 +559,40 @@ def test_an_administrator_promotes_members_and_rolls_a_secret_back(root, json_sh
     root.click("Roll back…")
     root.submit("Roll back")
     assert secret(shop.prod) == before
+
+
+def test_a_write_grant_rolls_a_secret_back_by_a_new_version(developer, json_shop):
+    shop = json_shop
+    first = secrets.get_secret_value(SecretId=shop.staging)
+    for name in (shop.staging, shop.prod):
+        secrets.put_secret_value(SecretId=name, SecretString='{"password": "wrong"}')
+    developer.visit([shop.prod], "history")
+    assert "Roll back…" in developer.texts(".history [aria-disabled]")
+
+    developer.visit([shop.staging], "history")
+    developer.click("Roll back…")
+    assert "as a new version" in developer.text("dialog")
+    developer.submit("Roll back")
+    current = secrets.get_secret_value(SecretId=shop.staging)
+    assert current["SecretString"] == first["SecretString"] and current["VersionId"] != first["VersionId"]
+    assert "by developer" in developer.text(".history li.on")
+
+
+def test_a_rollback_by_a_new_version_keeps_a_colleagues_change(developer, json_shop):
+    name = json_shop.staging
+    secrets.put_secret_value(SecretId=name, SecretString='{"password": "wrong"}')
+    developer.visit([name], "history")
+    developer.click("Roll back…")
+    secrets.put_secret_value(SecretId=name, SecretString='{"password": "theirs"}')
+    developer.click("Roll back", "dialog")
+    assert "The secret got another value" in developer.text("dialog .problem")
+    assert secret(name) == '{"password": "theirs"}'
+
+
+def test_a_write_grant_does_not_copy_a_pending_version(developer, json_shop):
+    secrets.put_secret_value(SecretId=json_shop.staging, SecretString='{"password": "untested"}', VersionStages=["AWSPENDING"])
+    developer.visit([json_shop.staging], "history")
+    assert "Make current…" in developer.texts(".history [aria-disabled]")
 
 
 def test_an_error_is_not_shown_as_an_empty_result(developer, shop):

@@ -42,13 +42,16 @@ def page():
         page.driver.quit()
 
 
-def test_a_developer_starts_with_their_grants_and_the_rest_is_disabled(page, unique):
+def test_a_developer_starts_with_applications_and_the_rest_is_disabled(page, unique):
     staging, production = f"/staging/{unique}", f"/prod/{unique}"
     for path in (staging, production):
         store(f"{path}/db")
     writing("grant", staging, "--read", production, "--user", unique)
     page.sign_in_as(unique)
-    assert page.one("main h1").text == "Your access" and not page.all(".problem")
+    page.sees(staging)
+    assert page.one("main h1").text == "Applications" and not page.all(".problem")
+    page.check_accessibility()
+    page.press("Your access")
     assert [row[:2] for row in page.rows("Your grants")] == [[production, "Read"], [staging, "Read and write"]]
     assert page.texts(".rooms a:not([aria-disabled])") == ["Applications", "Secrets", "Parameters"]
     assert page.one("main a.primary").get_attribute("href").endswith(f"?path={quote(staging, safe='')}&path={quote(production, safe='')}")
@@ -87,12 +90,32 @@ def test_a_person_without_a_grant_is_told_how_to_get_one(page, unique):
     page.check_accessibility()
 
 
-def test_a_member_of_a_group_starts_with_its_grant_and_is_listed(page, provider, unique):
+def test_a_person_who_may_list_nothing_starts_with_their_grants(page, unique):
+    store(f"/prod/{unique}/db")
+    access("grant", f"/prod/{unique}", "--user", unique, "--no-console")
+    page.sign_in_as(unique)
+    assert page.one("main h1").text == "Your access" and not page.all(".problem")
+    page.press(f"Open {unique}")
+    page.press("Read the names")
+    page.one(".grid tbody tr")
+
+
+def test_a_person_who_may_list_only_parameters_starts_without_an_error(page, unique):
+    store(f"/prod/{unique}/db")
+    create_user(unique, policy("ssm:*"))
+    page.sign_in_as(unique)
+    page.sees("The secrets were not searched")
+    assert f"/prod/{unique}" in page.one("main").text and not page.all(".problem")
+
+
+def test_a_member_of_a_group_finds_its_grant_and_is_listed(page, provider, unique):
+    store(f"/prod/{unique}/db")
     access("grant", f"/prod/{unique}", "--sso-group", unique)
     login = provider.person(unique)
     page.driver.get(CONSOLE)
     page.press(BUTTON)
     log_in(page, login)
+    page.press("Your access")
     page.sees(f"Open {unique}")
     page.press("Sign out")
     page.sees("You are signed out")
@@ -260,6 +283,8 @@ def test_readers_link_to_their_identities_and_policies(page, unique):
     page.check_accessibility()
     for text, table in [(unique, "Who can"), (granted, "Who can"), (unique, "Readers")]:
         page.open(readers)
+        page.sees(f"The user {unique}, by a read grant on /{unique}")
+        page.press("Roles, statements and conditions")
         page.press(text, f"[aria-label^='{table}']")
         page.wait_for(lambda text=text: page.one("main h1").text == text)
 

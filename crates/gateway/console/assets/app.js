@@ -93,7 +93,9 @@ async function render({ keepsPlace = false, againIfUsed } = {}) {
     const first = isMarked ? 'keys' : await (await import('./rooms.js')).markRooms(main);
     if (turn !== shown) return;
     if (!region || !room) {
-      history.replaceState(null, '', to(first));
+      const hasApplications = await (await import('./application_search.js')).hasApplications();
+      if (turn !== shown) return;
+      history.replaceState(null, '', to(hasApplications ? 'applications' : first));
       return render();
     }
     const known = [...ROOMS, ['start']].find(([name]) => name === room);

@@ -19,6 +19,10 @@ document.head.append(styleSheet);
 /** @type {(rest: string[], query: URLSearchParams) => Promise<unknown[]>} */
 export async function page([tab = ''], query) {
   const address = addressOf(query);
+  if (address.paths.length && ['import', 'export'].includes(tab)) {
+    return (await import('./application_files.js')).filesPage(address, tab, query.get('environment'));
+  }
+
   const isChosen = address.paths.length > 0 && Object.hasOwn(TABS, tab);
   const [content] = await Promise.all([isChosen ? application(address, tab) : choice(address), styled]);
   return content;
@@ -35,6 +39,7 @@ async function application(address, tab) {
   import('./application_siblings.js').then(({ suggestSiblings }) => suggestSiblings(about, address, tab));
   const actions = [link('Choose environments…', hrefOf(address, 'choose'))];
   const top = head(titleOf(address.paths), { crumbs: [['Applications', to('applications')]], below: about, actions });
+  top.classList.add('application');
 
   const links = Object.entries(TABS).map(([name, { title }]) => h('a', { href: hrefOf(address, name), 'aria-current': name === tab && 'page' }, title));
   return [top, h('nav', { class: 'tabs', 'aria-label': 'Parts' }, links), ...(tab === '' ? [wide(content)] : [content].flat(2).filter(Boolean))];

@@ -4,6 +4,10 @@ import { isDenial } from './application_environment.js';
 import { HIDDEN } from './bulk.js';
 import { h, state } from './ui.js';
 
+/** What is shown of a longer value until it is unfolded. */
+const FOLDED_LINES = 3;
+const FOLDED_CHARACTERS = 100;
+
 /**
  * Everything that a cell shows. It is drawn again only if this changes.
  * @typedef {object} Look
@@ -12,6 +16,7 @@ import { h, state } from './ui.js';
  * @property {boolean} isConflict
  * @property {string} [type]
  * @property {string} [value] Only while it is revealed.
+ * @property {boolean} isUnfolded
  * @property {string} [failure]
  * @property {object[]} rights Those in its own environment and the next, on which its buttons depend.
  */
@@ -22,6 +27,8 @@ export class Cell {
   /** @type {((cell: Cell, look: Look) => HTMLElement) | undefined} Set once the cell is pointed at or selected. Most cells never are. */
   #toolsOf;
   #drawn = '';
+  /** @type {object | undefined} The reading that is unfolded. The next one starts folded again. */
+  #unfolded;
 
   /**
    * @param {import('./application_values.js').Sheet} sheet
@@ -69,16 +76,22 @@ export class Cell {
     const focused = element.contains(document.activeElement) ? document.activeElement : undefined;
     if (focused) element.focus({ preventScroll: true });
     element.className = this.editor ? 'editing' : `${look.status}${look.value === undefined ? '' : ' revealed'}`;
-    element.replaceChildren(...(this.editor ? [this.editor] : [contentOf(look), this.#toolsOf?.(this, look) ?? '']));
+    element.replaceChildren(...(this.editor ? [this.editor] : [contentOf(look, () => this.#toggleFold()), this.#toolsOf?.(this, look) ?? '']));
     const action = focused?.getAttribute('data-action');
     if (action) /** @type {HTMLElement | null} */ (element.querySelector(`[data-action=${action}]`))?.focus();
+  }
+
+  #toggleFold() {
+    this.#unfolded = this.#look().isUnfolded ? undefined : this.environment.shown.get(this.name);
+    this.draw();
   }
 
   /** @returns {Look} */
   #look() {
     const { environment, edit, name } = this;
     const entry = environment.entries?.get(name);
-    const { value, failure } = environment.shown.get(name) ?? {};
+    const reading = environment.shown.get(name);
+    const { value, failure } = reading ?? {};
     const stored = entry ? 'stored' : environment.entries ? 'missing' : 'unknown';
     const marks = { put: environment.lacks(name) ? 'New' : 'Changed', delete: 'To delete', copy: `From ${edit?.SourcePath}` };
     return {
@@ -87,18 +100,29 @@ export class Cell {
       isConflict: Boolean(edit && environment.entries) && JSON.stringify(edit?.Seen) !== JSON.stringify(environment.seenOf(name)),
       type: entry?.type,
       value,
+      isUnfolded: reading !== undefined && reading === this.#unfolded,
       failure: failure && (isDenial(failure) ? 'You may not read it' : 'Failed to read it'),
       rights: this.sheet.environments.slice(this.column, this.column + 2).map(({ why, entries }) => ({ ...why, isListed: Boolean(entries) })),
     };
   }
 }
 
-/** @param {Look} look */
-function contentOf({ status, mark, isConflict, value, failure }) {
+/** @type {(look: Look, toggleFold: () => void) => HTMLElement} */
+function contentOf({ status, mark, isConflict, value, isUnfolded, failure }, toggleFold) {
   if (status === 'missing') return state('warn', 'Missing');
   if (status === 'unknown') return h('span', { class: 'muted' }, 'Unknown');
 
   const hidden = () => (failure ? state('bad', failure) : h('span', { class: 'dots', role: 'img', 'aria-label': 'Hidden value' }, HIDDEN));
-  const text = value === undefined ? hidden() : h('code', { class: 'value' }, value.replaceAll('\r', '␍') || h('span', { class: 'muted' }, '(empty)'));
+  const text = value === undefined ? hidden() : foldable(value.replaceAll('\r', '␍'), isUnfolded, toggleFold);
   return h('div', { class: 'content' }, text, mark && h('span', { class: 'tag on' }, mark), isConflict && state('bad', 'Conflict'));
+}
+
+/** @type {(value: string, isUnfolded: boolean, toggleFold: () => void) => HTMLElement[]} */
+function foldable(value, isUnfolded, toggleFold) {
+  const firstLines = value.split('\n', FOLDED_LINES).join('\n');
+  const beginning = [...firstLines].slice(0, FOLDED_CHARACTERS).join('');
+  if (beginning === value) return [h('code', { class: 'value' }, value || h('span', { class: 'muted' }, '(empty)'))];
+
+  const attributes = { type: 'button', class: 'plain slim fold', 'data-action': 'fold', 'aria-expanded': String(isUnfolded), onclick: toggleFold };
+  return [h('code', { class: 'value' }, isUnfolded ? value : `${beginning}…`), h('button', attributes, isUnfolded ? 'Fold' : 'Unfold')];
 }

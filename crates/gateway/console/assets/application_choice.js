@@ -4,7 +4,9 @@ import { go } from './app.js';
 import { checkedAddress, hrefOf, PATHS_MAX, titleOf } from './application_address.js';
 import { applicationsIn, recentSearch, search, siblingsOf } from './application_search.js';
 import { withSibling } from './application_siblings.js';
-import { button, field, filter, form, h, head, InputError, problem, section, table, to } from './ui.js';
+import { session } from './aws.js';
+import { whyClosed } from './may.js';
+import { button, field, filter, form, h, head, InputError, link, problem, section, table, to } from './ui.js';
 
 /** @typedef {import('./application_address.js').Address} Address */
 /** @typedef {import('./application_address.js').Kind} Kind */
@@ -26,8 +28,11 @@ export function choiceOf(address) {
     const crumbs = [['Applications', to('applications')], [titleOf(address.paths), hrefOf(address)]];
     return [head('Choose environments', { crumbs }), section('Environments', order, pathsForm(address))];
   }
-  const suggestions = section('In this account', 'Paths that differ only in their environment. No value is read.', foundApplications());
-  return [head('Applications', { below: 'The values of an application, side by side in all its environments.' }), suggestions, section('Other paths', order, pathsForm(address))];
+  const suggestions = section('In this account', 'They are found by the names of parameters and secrets. No value is read.', foundApplications());
+  const create = button('New application', async () => (await import('./application_new.js')).askForApplication(), { kind: 'primary' });
+  const actions = [!session.arn.endsWith(':root') && link('Your access', to('start')), create];
+  const top = head('Applications', { below: 'The values of an application, side by side in all its environments.', actions });
+  return [top, suggestions, section('Other paths', order, pathsForm(address))];
 }
 
 /** The form does not wait for the search. */
@@ -37,7 +42,7 @@ function foundApplications() {
     const rows = results.flatMap((result) => result.rows);
     const notes = results.flatMap((result) => result.note ?? []);
     const list = table('Applications', ['Application', 'Environments', ['Stored as', 'tight wider']], rows);
-    const none = !notes.length && h('p', {}, 'No paths such as /dev/shop and /prod/shop were found. Enter yours below, also new ones.');
+    const none = !notes.length && h('p', {}, 'No applications were found. Start a new one, or enter its paths below.');
     place.replaceChildren(...[rows.length >= FILTERED_MIN && filter('Filter applications', list), rows.length ? list : none, ...notes].filter(Boolean));
     place.removeAttribute('aria-busy');
   });
@@ -48,14 +53,16 @@ function foundApplications() {
 async function suggestionsOf(kind) {
   const { title, noun } = KINDS[kind];
   try {
-    const { paths, isComplete } = await search(kind);
-    const rows = applicationsIn(kind, paths).map((environments) => [
+    const found = await search(kind);
+    const rows = applicationsIn(kind, found).map((environments) => [
       h('a', { class: 'whole', href: hrefOf({ kind, paths: environments.slice(0, PATHS_MAX) }) }, titleOf(environments)),
       h('div', { class: 'row tags' }, environments.map((path) => h('span', { class: 'tag' }, path))),
       title,
     ]);
-    return { rows, note: isComplete ? undefined : h('p', { class: 'muted' }, `Only the first ${noun} of this account were searched.`) };
+    return { rows, note: found.isComplete ? undefined : h('p', { class: 'muted' }, `Only the first ${noun} of this account were searched.`) };
   } catch (cause) {
+    // A caller who may list only one kind starts on this page, too.
+    if (whyClosed(noun)) return { rows: [], note: h('p', { class: 'muted' }, `The ${noun} were not searched. ${whyClosed(noun)}`) };
     return { rows: [], note: problem(cause, `Failed to search the ${noun}`) };
   }
 }

@@ -1,13 +1,21 @@
 // Finds the applications of an account by the names of its parameters and secrets. It reads no value.
 
 import { all, session } from './aws.js';
+import { whyClosed } from './may.js';
 
 /** @typedef {import('./application_address.js').Kind} Kind */
-/** @typedef {{ paths: string[], isComplete: boolean }} Found Folders of parameters, or names of secrets. */
+/**
+ * @typedef {object} Found
+ * @property {string[]} paths Folders of parameters, or names of secrets.
+ * @property {Set<string>} [parents] The folders that have a parameter directly inside.
+ * @property {boolean} isComplete
+ */
 
 /** Usual names of environments, in the order of promotion. They can have a prefix or suffix, as in prod-eu. */
 const STAGES = ['local|sandbox', 'dev|develop|development', 'ci|test|testing', 'qa|int|integration', 'uat|stg|stage|staging', 'preprod|canary', 'prd|prod|production|live']
   .map((words) => new RegExp(`(^|[-_.])(${words})\\d*($|[-_.])`, 'i'));
+/** The endings of secrets that hold a file or a key. Only a read tells whether a secret is binary, and each read is recorded. */
+const FILE_ENDING = /(^|[-_./])(bin|cer|cert|certificate|crt|der|gpg|gz|jks|key|keystore|keytab|p12|pem|pfx|truststore|zip)$/i;
 /** A search of a large account ends after these requests for parameters, or these secrets. */
 const REQUESTS_MAX = 60;
 const SECRETS_MAX = 2000;
@@ -30,6 +38,18 @@ export function recentSearch(kind) {
   return last?.owner === ownerNow() && Date.now() - last.time < FRESH_MILLIS ? last.found : search(kind);
 }
 
+/** Chooses the console's first page, so it stops at the first folder. It is false if the caller cannot list any, or the search fails. */
+export async function hasApplications() {
+  if (whyClosed('applications')) return false;
+
+  // Every folder is part of some application.
+  const folders = !whyClosed('parameters') && (await findFolders(1).catch(() => undefined));
+  if (folders && folders.paths.length) return true;
+
+  const secrets = !whyClosed('secrets') && (await search('Secret').catch(() => undefined));
+  return Boolean(secrets && applicationsIn('Secret', secrets).length);
+}
+
 const ownerNow = () => `${session.arn} ${session.region}`;
 
 async function findSecrets() {
@@ -37,23 +57,27 @@ async function findSecrets() {
   return { paths: secrets.map(({ Name }) => Name).filter((name) => !name.endsWith('/')), isComplete: secrets.length < SECRETS_MAX };
 }
 
-async function findFolders() {
+/** @param {number} [enough] The search ends once it has this many folders. */
+async function findFolders(enough = Infinity) {
   const { listing } = await import('./parameter_list.js');
   /** @type {Set<string>} */
   const folders = new Set();
+  /** @type {Set<string>} */
+  const parents = new Set();
   /** @type {import('./name_list.js').Reader | undefined} */
   let read = listing('/', ['/']);
-  for (let requests = 0; read && requests < REQUESTS_MAX; requests++) {
+  for (let requests = 0; read && requests < REQUESTS_MAX && folders.size < enough; requests++) {
     /** @type {Awaited<ReturnType<import('./name_list.js').Reader>>} */
     const { entries, next, skip } = await read();
-    const parents = entries.map(({ path }) => foldersOf(path));
-    for (const folder of parents.flat()) folders.add(folder);
+    const ancestors = entries.map(({ path }) => foldersOf(path));
+    for (const folder of ancestors.flat()) folders.add(folder);
+    for (const parent of ancestors.flatMap((above) => above.slice(-1))) parents.add(parent);
 
     // The rest of an application that fills a whole page is skipped.
-    const filled = parents[0]?.findLast((folder) => parents.at(-1)?.includes(folder));
+    const filled = ancestors[0]?.findLast((folder) => ancestors.at(-1)?.includes(folder));
     read = next && skip && filled && filled.lastIndexOf('/') > 0 && stageIndex(filled) >= 0 ? skip(`${filled}/`) : next;
   }
-  return { paths: [...folders], isComplete: !read };
+  return { paths: [...folders], parents, isComplete: !read };
 }
 
 /** @param {string} name */
@@ -93,10 +117,11 @@ export function siblingsOf(chosen, found) {
 
 /**
  * Returns the paths of each application, those with the most environments first.
- * @type {(kind: Kind, found: string[]) => string[][]}
+ * @type {(kind: Kind, found: Found) => string[][]}
  */
 export function applicationsIn(kind, found) {
-  const groups = [...Map.groupBy(found, patternOf)].filter(([, paths]) => paths.length > 1 || stageIndex(paths[0]) >= 0);
+  const candidates = found.paths.filter((path) => kind !== 'Secret' || !FILE_ENDING.test(path));
+  const groups = [...Map.groupBy(candidates, patternOf)].filter(([, paths]) => paths.length > 1 || stageIndex(paths[0]) >= 0);
   const patterns = groups.map(([pattern]) => pattern);
   const known = new Set(patterns);
 
@@ -107,5 +132,17 @@ export function applicationsIn(kind, found) {
     return !foldersOf(pattern).some((above) => above !== '/*' && known.has(above));
   };
   const applications = groups.filter(([pattern]) => kind === 'Secret' || isApplication(pattern)).map(([, paths]) => inOrder(paths));
+  if (kind === 'Parameter') applications.push(...topFolders(found, applications.flat()).map((folder) => [folder]));
   return applications.sort((one, other) => other.length - one.length);
+}
+
+/**
+ * Returns the applications without environments, such as /app. A folder that only contains environments, as /shop does with /shop/prod, is none.
+ * @type {(found: Found, environments: string[]) => string[]}
+ */
+function topFolders({ paths, parents }, environments) {
+  const listed = new Set(environments);
+  const containers = new Set(environments.flatMap(foldersOf));
+  const unlisted = paths.filter((path) => path.lastIndexOf('/') === 0 && !listed.has(path));
+  return unlisted.filter((folder) => parents?.has(folder) || !containers.has(folder));
 }

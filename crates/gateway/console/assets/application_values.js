@@ -14,19 +14,22 @@ const FIRST_ROWS = 100;
 
 /** @param {Address} address */
 export async function valuesOf(address) {
-  const sheet = new Sheet(address);
+  const { usageBar } = await import('./application_usage.js');
+  const sheet = new Sheet(address, usageBar);
   await sheet.reload();
   return sheet.element;
 }
 
 export class Sheet {
   #showsAll = false;
+  #usage;
   #filter = h('input', { class: 'filter', type: 'search', placeholder: 'Filter names', 'aria-label': 'Filter names', 'data-filter': true, oninput: () => this.draw() });
   #onlyMissing = check('Only missing', 'missing', { onchange: () => this.draw() });
   #summary = h('p', { class: 'muted number', role: 'status' });
   #add = button('Add a name…', async () => (await import('./application_add.js')).askToAdd(this));
   #more = button('Show all', () => this.#showAll());
   #hint = h('p', { class: 'small muted' }, 'Point at a value, or select it, to show, copy, edit or promote it. Each read is recorded.');
+  #none = h('p', {}, 'There are no values yet. Import a .env, JSON or YAML file, or add a name.');
   #notes = h('div', { class: 'stack near' });
   #error = h('div', { class: 'error' });
   #count = h('strong', { role: 'status' });
@@ -34,16 +37,22 @@ export class Sheet {
     button('Discard…', async () => (await import('./application_leave.js')).askToDiscard(() => this.draw()), { kind: 'plain' }),
     button('Review and save…', () => this.attempt(async () => (await import('./application_review.js')).review(this)), { kind: 'primary' }));
 
-  /** @param {Address} address */
-  constructor(address) {
+  /**
+   * @param {Address} address
+   * @param {typeof import('./application_usage.js').usageBar} usageBar
+   */
+  constructor(address, usageBar) {
     this.kind = address.kind;
     this.environments = address.paths.map((path) => new Environment(address.kind, path));
     this.draft = draftOf(address);
     this.grid = new Grid(this);
+    this.#usage = usageBar(address, this.environments);
     this.element = h('div', { class: 'sheet stack' },
+      this.#usage.element,
       h('div', { class: 'row far' }, this.#filter, this.#onlyMissing, this.#summary, this.#add),
       this.#notes,
       this.grid.element,
+      this.#none,
       h('div', { class: 'row far' }, this.#more, this.#hint),
       h('div', { class: 'dock' }, this.#error, this.#bar));
   }
@@ -54,6 +63,7 @@ export class Sheet {
     const unread = this.environments.filter(({ needsRead, isReadRequested }) => needsRead && !isReadRequested);
     const failed = this.environments.filter(({ failure }) => failure);
     this.#notes.replaceChildren(...(unread.length ? [this.#offerToRead(unread)] : []), ...failed.map((environment) => this.#failureNote(environment)));
+    this.#usage.draw();
     this.draw();
   }
 
@@ -84,6 +94,7 @@ export class Sheet {
     const total = `${matches.length < names.length ? `${matches.length} of ` : ''}${countOf(names.length, 'name')}`;
     setText(this.#summary, isKnown ? `${total}${incomplete.length ? `, ${incomplete.length} missing somewhere` : ''}` : 'The names are not known yet.');
     this.#add.hidden = !this.environments.some(({ entries, why }) => entries && !why.write);
+    this.#none.hidden = names.length > 0 || this.#add.hidden || !this.environments.every(({ entries }) => entries);
     this.#hint.hidden = !drawn.length;
     this.#more.hidden = drawn.length === matches.length;
     setText(this.#more, `Show all ${matches.length}`);

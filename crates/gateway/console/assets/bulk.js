@@ -1,7 +1,6 @@
 // What import, export and compare share. They follow the commands of docs/environments.md.
 
 import { call, Refusal } from './aws.js';
-import { field, h } from './ui.js';
 
 export const HIDDEN = '••••••';
 
@@ -20,6 +19,7 @@ export const HIDDEN = '••••••';
  * @property {string} prefix Makes a full name of a relative one.
  * @property {'parameter' | 'secret' | 'member'} noun
  * @property {string} href
+ * @property {string} [opens] What `href` leads to, if that is not the folder or secret.
  * @property {() => Promise<Map<string, Entry>>} read Returns the values of one moment, by relative name.
  */
 
@@ -37,20 +37,6 @@ export async function bulkPage(room, job, query) {
   return page(store, query.get('path') ?? (room === 'parameters' ? '/' : ''));
 }
 
-/** @type {(label: string, name: string, value: string, hint?: string) => HTMLElement} */
-export const pathField = (label, name, value, hint) => field(label, name, { required: true, value, class: 'mono', hint });
-
-const DIALECTS = [['', 'None'], ['sh', 'A shell'], ['node', "npm's dotenv"], ['python', 'python-dotenv'], ['compose', 'Docker Compose'], ['chamber', 'chamber'], ['bare', 'kubectl or docker run']];
-
-/** @type {(hint: string) => ReturnType<typeof field>} */
-export const dialectField = (hint) => field('Dialect of .env', 'dialect', { options: DIALECTS, hint });
-
-/** @type {(note: string) => HTMLElement} One of the node's notes on a job. */
-export function noteOf(note) {
-  const warning = note.match(/^warning: (.*)/s)?.[1];
-  return warning ? h('p', {}, h('strong', {}, 'Warning: '), warning) : h('p', {}, note);
-}
-
 /**
  * Calls an operation that nodes up to version 0.3.0 do not have. An address can lead to one during an upgrade.
  * @type {(service: string, operation: string, input: object) => Promise<any>}
@@ -63,27 +49,6 @@ export async function callNewer(service, operation, input) {
     throw new Refusal('The node must be upgraded', `It is older than this page, and has no ${operation}. Until then, use the lockstep command.`);
   }
 }
-
-/**
- * Shows `text` in `output` during the work. Fails if an edit of the form has cleared `output` meanwhile, or if the user has left,
- * maybe for another Region.
- * @type {<T>(output: HTMLElement, text: string, work: () => Promise<T>) => Promise<T>}
- */
-export async function whileShowing(output, text, work) {
-  const status = h('p', { class: 'muted' }, text);
-  output.replaceChildren(status);
-  const { pathname } = location;
-  try {
-    const result = await work();
-    if (!status.isConnected || location.pathname !== pathname) throw new Refusal('Stopped', 'The form changed while the values were read. Start again.');
-    return result;
-  } finally {
-    status.remove();
-  }
-}
-
-/** @type {(place: Place, output: HTMLElement) => ReturnType<Place['read']>} */
-export const readPlace = (place, output) => whileShowing(output, `Reading ${place.path}…`, place.read);
 
 /** @type {(count: number, noun: string) => string} */
 export const countOf = (count, noun) => `${count} ${noun}${count === 1 ? '' : 's'}`;

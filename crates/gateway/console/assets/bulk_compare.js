@@ -1,7 +1,8 @@
 // The page with two paths side by side, which copies selected values from the left one to the right one.
 
 import { InputError } from './aws.js';
-import { HIDDEN, pathField, readPlace, typeOf } from './bulk.js';
+import { HIDDEN, typeOf } from './bulk.js';
+import { pathField, readPlace } from './bulk_form.js';
 import { preview } from './bulk_preview.js';
 import { button, form, h, head, REVEALED_SECONDS, state, table } from './ui.js';
 

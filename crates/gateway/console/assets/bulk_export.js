@@ -1,6 +1,7 @@
 // The page that saves the values of a path as a file. The node writes the file, as the command `export` does.
 
-import { callNewer, countOf, dialectField, noteOf, pathField, whileShowing } from './bulk.js';
+import { callNewer, countOf } from './bulk.js';
+import { dialectField, noteOf, pathField, whileShowing } from './bulk_form.js';
 import { download } from './download.js';
 import { field, form, h, head } from './ui.js';
 

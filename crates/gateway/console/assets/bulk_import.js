@@ -1,7 +1,7 @@
 // The page that imports a file of settings as parameters or secrets. The node parses the file.
 
 import { InputError } from './aws.js';
-import { dialectField, pathField } from './bulk.js';
+import { dialectField, pathField } from './bulk_form.js';
 import { vaultHint } from './bulk_links.js';
 import { preview } from './bulk_preview.js';
 import { setText } from './text_box.js';

@@ -1,7 +1,8 @@
 // Shows the node's plan of an import or a copy, and has the node store it on request.
 
 import { Refusal } from './aws.js';
-import { callNewer, countOf, HIDDEN, noteOf, typeOf, whileShowing } from './bulk.js';
+import { callNewer, countOf, HIDDEN, typeOf } from './bulk.js';
+import { noteOf, whileShowing } from './bulk_form.js';
 import { button, h, link, notice, problem, state, table } from './ui.js';
 
 /** @typedef {import('./bulk.js').Place} Place */
@@ -50,7 +51,8 @@ function content(place, { Rows, Notes, Problems }, store, { origin = '', onStart
     status.focus();
     start.remove();
   }, { kind: 'primary' });
-  return [...list, status, h('div', { class: 'row' }, marks.length > 0 && start, link(place.noun === 'member' ? 'Open the secret' : 'Open the folder', place.href))];
+  const opens = place.opens ?? (place.noun === 'member' ? 'secret' : 'folder');
+  return [...list, status, h('div', { class: 'row' }, marks.length > 0 && start, link(`Open the ${opens}`, place.href))];
 }
 
 /** @type {(place: Place, row: Row, origin: string) => HTMLElement} */

@@ -18,7 +18,8 @@ const NEEDS = {
 };
 
 /**
- * Returns the first page. The page `start` is for all who read values but manage no keys, and for those who can do nothing.
+ * Returns the first page for a caller who finds no applications.
+ * The page `start` is for all who read values but manage no keys, and for those who can do nothing.
  * @param {HTMLElement} main It remembers the Region for which the menu is marked.
  */
 export async function markRooms(main) {

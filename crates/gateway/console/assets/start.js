@@ -1,4 +1,4 @@
-// The first page of somebody who reads or writes values and manages nothing: their own grants, and the ways to their values.
+// The caller's own grants, and the ways to their values. It is the first page of those who manage nothing, and find no applications.
 
 import { quoted, session } from './aws.js';
 import { ownGrants, ownGrantsTable } from './access_own.js';
