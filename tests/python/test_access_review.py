@@ -182,7 +182,10 @@ def test_sessions_and_providers_are_listed_with_conditions(unique):
     assert (rows[first]["through"], rows[provider]["through"]) == (second, first)
     assert '"shop"' in str(rows[provider]["conditions"])
     assert "GetFederationToken" in str(rows[broker]["conditions"])
-    assert f"role/{unique}-second/own #1" in run("--secret", unique).stdout
+    assert f"role/{unique}-second/own #1" in run("--secret", unique, "--details").stdout
+    lines = run("--secret", unique).stdout.splitlines()
+    assert f"the role {unique}-second, by the policy own, under conditions" in lines
+    assert f"the users of {host}, through the role {unique}-first, under conditions" in lines
 
 
 def direct_readers(secret):
@@ -286,6 +289,7 @@ def test_the_last_row_of_an_identity_says_that_there_may_be_more(unique):
         role(f"{unique}-{number}", allow("sts:AssumeRole", None, Principal={"AWS": arn}), allow("secretsmanager:GetSecretValue", secret))
     rows = [row for row in who("secret", unique) if row["principal"] == arn]
     assert ["more roles" in str(row["reasons"]) for row in rows] == [False] * 9 + [True]
+    assert run("--secret", unique).stdout.count("it may read through more roles") == 1
 
 
 def plan(principal, scope, **members):

@@ -241,7 +241,7 @@ def test_the_readers_of_a_key_name_a_statement_that_can_never_apply(page, key):
     ROOT.kms.PutKeyPolicy(KeyId=key["KeyId"], PolicyName="default", Policy=json.dumps(document))
     page.open(f"keys/{key['KeyId']}")
     page.press("Readers")
-    page.rows("Who can")
+    page.one("[data-readers]")
     [warning] = page.texts(".finding.warn")
     assert "alias" in warning
     page.check_accessibility()
@@ -286,6 +286,8 @@ def test_a_reader_by_a_tag_is_listed_and_not_denied(page, unique, key):
     for kind, name in [("secret", unique), ("parameter", unique), ("key", key["KeyId"])]:
         page.open(f"{kind}s/{name}")
         page.press("Readers")
+        page.sees(f"The user {unique}, by the ")
+        page.press("Roles, statements and conditions")
         rows = page.rows("Who can")
         [(why, conditions)] = [row[1:] for row in rows if row[0].strip() == f"{unique} user"]
         assert "tagged" in why and not conditions

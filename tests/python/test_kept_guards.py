@@ -129,7 +129,7 @@ def test_an_overwrite_names_the_options_that_it_ignores(world):
     world.write("strict", name="same")
     words = ["parameter", "import", world.path, "-", "--overwrite", "--type", "SecureString", "--key", world.keys["strict"]]
     warnings = [line for line in told(*words, given=b"plain=2\nsame=2\nnew=2").splitlines() if "warning" in line]
-    assert warnings == [f"warning: --{option} applies only to new names. These keep their {option}: {world.path}/plain"
+    assert warnings == [f"lockstep: warning: --{option} applies only to new names. These keep their {option}: {world.path}/plain"
                         for option in ("type", "key")]
 
 

@@ -120,9 +120,16 @@ pub fn print_list<const N: usize>(
     print(&table(&heading, rows.into_iter().map(|row| row.map(cell))))
 }
 
-/// Prints an explanation on standard error.
+/// Prints an explanation on standard error. Other crates and nodes begin the line of a warning with `warning: `. Such a line gets
+/// the prefix of [`warn`].
 pub fn note(text: &str) {
-    let _ = write_line(std::io::stderr().lock(), &with_short_denials(text));
+    let _ = write_line(std::io::stderr().lock(), &with_short_denials(&with_warning_prefix(text)));
+}
+
+fn with_warning_prefix(text: &str) -> String {
+    let prefixed =
+        |line: &str| if line.starts_with("warning: ") { format!("lockstep: {line}") } else { line.to_owned() };
+    text.split_inclusive('\n').map(prefixed).collect()
 }
 
 /// Prints a line on standard error. Control characters become blanks, because the text may come from files and other machines.
@@ -130,10 +137,15 @@ pub fn complain(line: &str) {
     let _ = writeln!(std::io::stderr().lock(), "lockstep: {}", printable(&with_short_denials(line)));
 }
 
+/// Prints a warning on standard error, after `lockstep: warning: `. Control characters become blanks, as in [`complain`].
+pub fn warn(text: &str) {
+    complain(&format!("warning: {text}"));
+}
+
 /// Only a terminal gets the short form, because scripts pass the whole error to `explain`.
 fn with_short_denials(text: &str) -> String {
     let shortened = if std::io::stderr().is_terminal() { crate::denial::shorten(text) } else { None };
-    shortened.unwrap_or_else(|| text.to_owned())
+    shortened.unwrap_or_else(|| crate::denial::with_advice(text))
 }
 
 /// Replaces control characters other than line breaks, and removes the colon before an empty cause. Some errors of
@@ -201,6 +213,14 @@ mod tests {
     fn an_empty_cause_leaves_no_colon() {
         assert_eq!(printable("/nope: ParameterNotFound: "), "/nope: ParameterNotFound");
         assert_eq!(printable("errors:\na: \nb:\u{1b}c"), "errors:\na\nb: c");
+    }
+
+    #[test]
+    fn a_warning_in_a_note_gets_the_prefix() {
+        assert_eq!(
+            with_warning_prefix("Done.\nwarning: a\nno warning: b"),
+            "Done.\nlockstep: warning: a\nno warning: b"
+        );
     }
 
     #[test]

@@ -63,6 +63,7 @@ static READER: Message = Message {
         Member::list("Conditions", 6, TEXT, Length::any()),
         Member::one("ValueCount", 7, COUNT),
         Member::list("Resources", 8, TEXT, Length::any()),
+        Member::one("Summary", 9, TEXT),
     ],
 };
 

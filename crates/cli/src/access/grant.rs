@@ -1,12 +1,13 @@
-//! `lockstep access grant`: prints the plan of a grant, makes its changes, and can create an access key.
+//! `lockstep access grant`: makes the changes of a grant, says what it has given, and can create an access key.
 
 use super::connection::{Connection, grantee, grants};
 use super::credentials_file::CredentialsFile;
 use crate::args::GrantAccess;
 use crate::output::{self, Output};
-use access_grants::{GrantPlan, Policy, Reader, Subject, describe_failure, warn_of_other_rights};
+use access_grants::{Grant, GrantPlan, Grantee, Policy, Reader, Subject, describe_failure, warn_of_other_rights};
 use anyhow::{Context as _, Result};
 use serde_json::json;
+use std::collections::BTreeSet;
 
 pub(super) async fn run(arguments: &GrantAccess) -> Result<()> {
     let change = &arguments.change;
@@ -46,38 +47,56 @@ pub(super) async fn run(arguments: &GrantAccess) -> Result<()> {
             "dry_run": change.dry_run,
         }))?;
     } else {
-        print_text(&subject, &plan.policies, &changes, change.dry_run)?;
-        if let Some(advice) = credentials_advice(arguments, &subject, &plan.arn).filter(|_| !change.dry_run) {
+        if arguments.details {
+            print_policies(&subject, &plan.policies)?;
+        }
+        if arguments.details || change.dry_run {
+            let prefix = if change.dry_run { "Would" } else { "Done:" };
+            changes.iter().try_for_each(|step| output::print(&format!("{prefix} {step}")))?;
+        }
+        output::print(&sentence(&grantee, &grants, &plan, change.dry_run))?;
+
+        let advice = if change.dry_run {
+            (!arguments.details).then(|| "--details prints the policies.".to_owned())
+        } else {
+            credentials_advice(arguments, &subject, &plan.arn)
+        };
+        if let Some(advice) = advice {
             output::note(&advice);
         }
     }
     for warning in &plan.warnings {
-        output::complain(&format!("warning: {warning}"));
+        output::warn(warning);
     }
     Ok(())
 }
 
-fn print_text(subject: &Subject, policies: &[Policy], changes: &[String], dry_run: bool) -> std::io::Result<()> {
+fn print_policies(subject: &Subject, policies: &[Policy]) -> std::io::Result<()> {
     if let Some(policy) = subject.trust_policy() {
         output::print(&format!("Trust policy of the {subject}:\n{policy:#}\n"))?;
     }
-    for policy in policies {
-        output::print(&format!("Policy {}:\n{:#}\n", policy.name, policy.document))?;
+    policies.iter().try_for_each(|policy| output::print(&format!("Policy {}:\n{:#}\n", policy.name, policy.document)))
+}
+
+/// Says what was given. It does not say that the grantee can read, because a Deny can prevent that.
+fn sentence(grantee: &Grantee, grants: &BTreeSet<Grant>, plan: &GrantPlan<'_>, dry_run: bool) -> String {
+    let grants = grants.iter().map(Grant::to_string).collect::<Vec<_>>().join(" and ");
+    if plan.changes().is_empty() {
+        return format!("The {grantee} already has {grants}.");
     }
-    if changes.is_empty() {
-        return output::print(&format!("The {subject} has this grant already."));
-    }
-    let prefix = if dry_run { "Would" } else { "Done:" };
-    changes.iter().try_for_each(|change| output::print(&format!("{prefix} {change}")))
+    let verb = if dry_run { "Would give" } else { "Gave" };
+    // A mistyped name creates a user.
+    let article = if grantee.user.is_some() && !plan.subject_exists { "the new" } else { "the" };
+    format!("{verb} {article} {grantee} {grants}.")
 }
 
 fn credentials_advice(arguments: &GrantAccess, subject: &Subject, arn: &str) -> Option<String> {
-    if arguments.credentials_out.is_some() {
-        return Some(
-            "Give the application the file as ~/.aws/credentials, or name it in AWS_SHARED_CREDENTIALS_FILE.\n\
-             To try it here, also pass `--profile default` to `lockstep exec`. Otherwise your own credentials may be used."
-                .to_owned(),
-        );
+    if let Some(path) = &arguments.credentials_out {
+        return Some(format!(
+            "{} has a new access key. Give it to the application as ~/.aws/credentials, or name it in AWS_SHARED_CREDENTIALS_FILE.\n\
+             To try it here, also pass `--profile default` to `lockstep exec`. Otherwise your own credentials may be used.",
+            path.display()
+        ));
     }
     if arguments.change.grantee.user.is_some() {
         return Some("If the user needs an access key, run this again with --credentials-out FILE.".to_owned());

@@ -9,11 +9,8 @@ use proto::access_review::v1::{ListReadersRequest, Reader};
 use serde_json::{Value, json};
 use tonic::Code;
 
-const HELP: &str = "Examples:
-  lockstep access who --secret prod/shop/db
-  lockstep access who --path /prod/shop
-
-THROUGH is a role that the principal can assume. CONDITIONS is what the access depends on, such as the caller's address.
+const HELP: &str = "With --details, THROUGH is a role that the principal can assume.
+CONDITIONS is what the access depends on, such as the caller's address.
 VALUES is how many values of a folder it can read. JSON names them, unless it can read all.
 A user or role has at most 10 rows, even if it can assume more roles.
 You need iam:GetAccountAuthorizationDetails, and the permission to describe the resource.";
@@ -37,6 +34,9 @@ pub struct Who {
     /// The id, ARN or alias/NAME of a key. Lists who can decrypt or sign with it.
     #[arg(long, group = "resource")]
     key: Option<String>,
+    /// Prints a table with the roles, statements and conditions.
+    #[arg(long)]
+    details: bool,
     /// The format of the result.
     #[arg(short, long, value_enum, default_value = "table")]
     output: Output,
@@ -73,16 +73,21 @@ pub async fn run(who: Who) -> Result<()> {
         Err(status) => bail!("failed to list the readers of {name}: {}", status.message()),
     };
 
-    match response.value_count {
-        Some(value_count) => {
-            // An empty list would say that nobody can read a folder whose name is mistyped.
-            ensure!(value_count > 0, "{name} matches no parameter or secret in {}", client.region());
-            print_folder(who.output, &response.readers, value_count)?;
-        }
-        None => print_resource(who.output, &response.readers)?,
+    // An empty list would say that nobody can read a folder whose name is mistyped.
+    ensure!(response.value_count != Some(0), "{name} matches no parameter or secret in {}", client.region());
+
+    // An older node sends no summaries.
+    let summaries: Vec<&str> = response.readers.iter().filter_map(|reader| reader.summary.as_deref()).collect();
+    if who.output == Output::Table && !who.details && !summaries.is_empty() {
+        output::print(&summaries.join("\n"))?;
+        output::note("--details shows the roles, statements and conditions.");
+    } else if let Some(value_count) = response.value_count {
+        print_folder(who.output, &response.readers, value_count)?;
+    } else {
+        print_resource(who.output, &response.readers)?;
     }
     for warning in &response.warnings {
-        output::complain(&format!("warning: {warning}"));
+        output::warn(warning);
     }
     Ok(())
 }

@@ -5,36 +5,22 @@ use crate::access::who::Who;
 use clap::{ArgGroup, Args, Subcommand};
 use std::path::PathBuf;
 
-const GRANT_EXAMPLES: &str = "Examples:
-  lockstep access grant --read /prod/shop --user shop --no-console --credentials-out shop.credentials
-  lockstep access grant --read /prod --write /staging --sso-group developers
-  lockstep access grant --read /prod/shop --service-account shop/app --provider https://k8s.example.com
-  lockstep access grant --read ci/npm --github example/shop --branch main
-
-Start a program as the user of the first example:
+const GRANT_HELP: &str = "Start a program as the user of the first example:
   AWS_SHARED_CREDENTIALS_FILE=shop.credentials lockstep exec --profile default --path /prod/shop -- npm start";
 
-const LIST_HELP: &str = "Examples:
-  lockstep access list --path /prod/shop
-  lockstep access list --sso-group developers
+const LIST_HELP: &str = "Other policies can allow reads too: `lockstep access who` lists all readers. You need iam:GetAccountAuthorizationDetails.";
 
-Other policies can allow reads too: `lockstep access who` lists all readers. You need iam:GetAccountAuthorizationDetails.";
-
-const OFFBOARD_HELP: &str = "Examples:
-  lockstep access offboard --person ann --dry-run
-  lockstep access offboard --person ann@example.com --accept provider --accept parameter:/prod/shop/PORT
-
-Exits with code 3 while anything is valid or unknown, and with 1 if a step fails. It can be run again.";
+const OFFBOARD_HELP: &str =
+    "Exits with code 3 while anything is valid or unknown, and with 1 if a step fails. It can be run again.";
 
 #[derive(Subcommand)]
 pub enum Access {
     /// Lets a user, a role, an SSO group, a Kubernetes service account or a GitHub repository read or write parameters and
-    /// secrets. Attaches an IAM policy, and prints it.
-    #[command(after_help = GRANT_EXAMPLES)]
+    /// secrets. Attaches an IAM policy.
+    #[command(after_help = GRANT_HELP)]
     Grant(GrantAccess),
     /// Detaches the policy that `grant` attached with the same options. Fails if another policy of the user or role still
     /// allows that access.
-    #[command(after_help = "Example:\n  lockstep access revoke --read /prod/shop --user shop")]
     Revoke(AccessChange),
     /// Lists the grants of the account, or those of a path or an identity.
     #[command(after_help = LIST_HELP)]
@@ -42,7 +28,6 @@ pub enum Access {
     /// Lists who can read a secret, a parameter or a folder, or use a key, and why.
     Who(Who),
     /// Lists the secrets and parameters that a person has read through any role, and which of them are still current.
-    #[command(after_help = "Example:\n  lockstep access history --person ann@example.com")]
     History(AccessHistory),
     /// Ends a person's access keys, sessions and grants. Lists the credentials that they created, and the values to rotate.
     #[command(after_help = OFFBOARD_HELP)]
@@ -60,6 +45,9 @@ pub struct GrantAccess {
     /// Creates an access key for --user, and writes it to this new file in the format of ~/.aws/credentials.
     #[arg(long, value_name = "FILE", conflicts_with_all = ["role", "sso_group", "service_account", "github"])]
     pub credentials_out: Option<PathBuf>,
+    /// Also prints the policies, and each change.
+    #[arg(long)]
+    pub details: bool,
 }
 
 #[derive(Args)]

@@ -10,7 +10,7 @@ const LIMITS = 'By the current policies, tags, grants and shares. A condition co
 /** The name of a policy in a reason or a condition: the ARN of a managed one, or the owner and name of an inline one. */
 const POLICY = /(arn:[\w-]+:iam::\w+:policy\/\S+|^(?:user|group|role)\/\S+\/\S+)(?= #|$)/;
 
-/** @typedef {{ Principal: string, Kind: string, Through?: string, Actions?: string[], Reasons?: string[], Conditions?: string[], ValueCount?: number }} Reader */
+/** @typedef {{ Principal: string, Kind: string, Through?: string, Actions?: string[], Reasons?: string[], Conditions?: string[], ValueCount?: number, Summary?: string }} Reader */
 
 /**
  * A section with all readers of a resource, or with the error.
@@ -29,7 +29,7 @@ export const readersView = (title, request) =>
   listReaders(request).then(
     ({ Readers = [], Warnings = [], ValueCount }) => h('div', { class: 'stack' },
       Warnings.map((text) => h('p', { class: 'finding warn' }, text)),
-      Readers.length ? tableOf(title, Readers, ValueCount) : h('p', {}, ValueCount === 0 ? 'The path has no values.' : 'Nobody.'),
+      Readers.length ? summariesOf(title, Readers, ValueCount) : h('p', {}, ValueCount === 0 ? 'The path has no values.' : 'Nobody.'),
       h('p', { class: 'muted' }, LIMITS)),
     (cause) => problem(cause, 'Failed to list who has access'),
   );
@@ -52,6 +52,17 @@ const memberFor = (arn) => MEMBERS[arn.split(':')[2]];
 
 /** @type {(request: Record<string, string>) => Promise<{ Readers?: Reader[], Warnings?: string[], ValueCount?: number }>} */
 const listReaders = (request) => call('LockstepAccessReview', 'ListReaders', request, { quiet: true });
+
+/**
+ * A line for each reader, with the table folded below. An older node sends no summaries.
+ * @type {(title: string, readers: Reader[], valueCount?: number) => Element | Element[]}
+ */
+function summariesOf(title, readers, valueCount) {
+  const details = tableOf(title, readers, valueCount);
+  const lines = readers.flatMap(({ Summary }) => (Summary ? h('li', {}, Summary.replace(/^./, (first) => first.toUpperCase())) : []));
+  if (!lines.length) return details;
+  return [h('ul', { class: 'stack near', 'data-readers': true }, lines), h('details', {}, h('summary', {}, 'Roles, statements and conditions'), details)];
+}
 
 /** @type {(title: string, readers: Reader[], valueCount?: number) => Element} */
 function tableOf(title, readers, valueCount) {

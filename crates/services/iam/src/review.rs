@@ -3,6 +3,7 @@
 use crate::entity::{Entity, EntityLookup, EntityName};
 use crate::listing::rows;
 use crate::policy_source::{entity_name, named_policies};
+use crate::tables::state::SignInProviderRecord;
 use crate::tables::{self, RoleRecord, UserRecord};
 use crate::{Iam, IamError};
 use access::policy::{Policy, PolicyKind};
@@ -46,6 +47,16 @@ impl Iam {
             identities.push(identity(arn, Some(trust)));
         }
         identities
+    }
+
+    /// The URLs of the account's providers of single sign-on.
+    pub fn review_sign_in_providers(&self, view: &dyn View, account: &AccountId) -> Vec<String> {
+        let mut urls = Vec::new();
+        for (_, row) in rows(view, Key::of(Table::IamSignInProviders, account), Vec::new()) {
+            let provider = SignInProviderRecord::decode(row.as_slice()).expect("a row of providers is a provider");
+            urls.push(format!("https://{}", provider.url));
+        }
+        urls
     }
 
     /// Adds the accounts that the trust policies of the owner's roles name. `home` has the identities.

@@ -1,6 +1,7 @@
 //! ListReaders, PlanAccess and CheckPolicy. Joins a Region's resources with the home Region's identities for an
 //! [access review](access::review).
 
+use crate::reader_summaries::Summaries;
 use crate::runtime::{LOG_TARGET, Runtime, on_thread};
 use access::Rates;
 use access::organization::Organizations;
@@ -190,9 +191,10 @@ impl Reviews {
         let identities = self.identities(views, call);
         let readers = access::review::readers(&identities, &target)
             .map_err(|TooLarge| too_large("The resource has too many readers and roles for a complete list."))?;
+        let summaries = self.summaries(views, call, &identities);
         Ok(ListReadersResponse::default()
             .with_arn(target.arn.to_string())
-            .with_readers(readers.into_iter().map(public_reader))
+            .with_readers(readers.into_iter().map(|reader| public_reader(reader, &summaries)))
             .with_warnings(target.warnings(&mut BTreeSet::new())))
     }
 
@@ -205,8 +207,13 @@ impl Reviews {
             too_large("The path has too many values and readers for a complete list. Review narrower paths.")
         })?;
 
+        let summaries = self.summaries(views, call, &identities);
         let readers = folder.readers.into_iter().map(|FolderReader { reader, value_count, resources }| {
-            public_reader(reader).with_value_count(public_count(value_count)).with_resources(resources)
+            let mut message = public_reader(reader, &summaries);
+            if let Some(summary) = message.summary.as_mut().filter(|_| value_count < folder.value_count) {
+                *summary += &format!(" ({value_count} of {} values)", folder.value_count);
+            }
+            message.with_value_count(public_count(value_count)).with_resources(resources)
         });
         Ok(ListReadersResponse::default()
             .with_readers(readers)
@@ -221,6 +228,10 @@ impl Reviews {
             trust.organizations = Some(views.organizations.clone());
         }
         identities
+    }
+
+    fn summaries<'a>(&self, views: Views<'_>, call: &Call, identities: &'a [Identity]) -> Summaries<'a> {
+        Summaries::new(identities, &self.iam.review_sign_in_providers(views.home, &call.caller.account))
     }
 
     fn plan_access(
@@ -294,7 +305,8 @@ fn too_large(message: &'static str) -> Fault {
     Fault::new(FaultKind::State, "ReviewTooLargeException", message)
 }
 
-fn public_reader(reader: Reader) -> v1::Reader {
+fn public_reader(reader: Reader, summaries: &Summaries<'_>) -> v1::Reader {
+    let summary = summaries.of(&reader);
     let mut message = v1::Reader::default()
         .with_principal(reader.principal)
         .with_kind(reader.kind)
@@ -302,6 +314,7 @@ fn public_reader(reader: Reader) -> v1::Reader {
         .with_reasons(reader.route.reasons)
         .with_conditions(reader.route.conditions);
     message.through = reader.through;
+    message.summary = summary;
     message
 }
 

@@ -10,6 +10,7 @@ mod caller_api;
 mod import_values;
 mod limits;
 mod own_access;
+mod reader_summaries;
 mod runtime;
 mod service;
 

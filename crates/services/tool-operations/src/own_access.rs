@@ -114,7 +114,7 @@ impl OwnAccess {
 fn grants_of(identity: &Identity) -> Vec<AccessGrant> {
     let rights = &identity.rights;
     let grants = rights.policy_names.iter().zip(&rights.policies).filter_map(|(arn, policy)| {
-        let recognized = Policy::recognize(arn, &serde_json::from_str(policy.text()).ok()?)?;
+        let recognized = Policy::recognize_text(arn, policy.text())?;
         Some(AttachedGrant { principal: identity.arn.to_string(), policy: arn.clone(), recognized: Some(recognized) })
     });
     grants.map(crate::access_grants::public_grant).collect()

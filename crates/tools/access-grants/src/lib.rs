@@ -6,6 +6,7 @@
 mod account;
 mod findings;
 mod grant;
+mod grantee;
 mod history;
 mod list;
 mod offboard;
@@ -21,7 +22,7 @@ pub use grant::{GrantPlan, describe_failure, warn_of_other_rights};
 pub use history::{LOST_RECORDS, search_history, warn_if_empty};
 pub use list::{AttachedGrant, list_grants};
 pub use offboard::{Finding, Offboarding, Report, offboard};
-pub use policy::{Form, Policy, Reader, Recognized};
+pub use policy::{Form, Policy, Reader, Recognized, is_console_list, permission_for};
 pub use regions::{OtherRegion, ask_other_regions};
 pub use revoke::{Access, Remaining, Revocation};
 pub use scope::{Grant, Permission, Scope, is_word};

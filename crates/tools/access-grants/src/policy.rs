@@ -134,6 +134,14 @@ impl Policy {
         None
     }
 
+    /// As [`Self::recognize`], for the text of a document.
+    pub fn recognize_text(arn: &str, text: &str) -> Option<Recognized> {
+        if !arn.contains(IAM_PATH) {
+            return None;
+        }
+        Self::recognize(arn, &serde_json::from_str(text).ok()?)
+    }
+
     /// Fails if the stored document differs. Attaching it could allow more, and detaching it could remove a Deny.
     pub(crate) async fn exists(&self, account: &Account) -> Result<bool> {
         let Some(stored) = account.find(&GetPolicyRequest { policy_arn: Some(self.arn.clone()) }).await? else {
@@ -286,6 +294,27 @@ fn services(Grant { scope, permission }: &Grant) -> [Service; 2] {
             write_key_actions: &["kms:Decrypt", "kms:GenerateDataKey"],
         },
     ]
+}
+
+/// The least permission whose grant has this action on values. `None` also for UpdateSecret, which no grant allows with a key.
+pub fn permission_for(action: &str) -> Option<Permission> {
+    any_services().into_iter().find_map(|service| {
+        if service.read_actions.contains(&action) || service.history_action == action {
+            return Some(Permission::Read);
+        }
+        let mut writes = service.writes.iter().filter(|writes| writes.excluded_key != NEW_KEY);
+        writes.any(|writes| writes.actions.contains(&action)).then_some(Permission::Write)
+    })
+}
+
+/// True for the actions that list names, which a grant has for [`Reader::Console`].
+pub fn is_console_list(action: &str) -> bool {
+    any_services().iter().any(|service| service.list_action == action)
+}
+
+/// For their actions, which are the same in every grant.
+fn any_services() -> [Service; 2] {
+    services(&Grant::parse("/any", Permission::Read, "the path").expect("the constant is a name"))
 }
 
 /// A name for IAM, with the words of `label`. A hash of both arguments keeps `/a/b`, `/a-b` and `/A/b` apart.

@@ -48,6 +48,13 @@ impl Grant {
     }
 }
 
+/// Such as `a read grant on /prod/shop`.
+impl std::fmt::Display for Grant {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "a {} grant on {}", self.permission.name(), self.scope.name())
+    }
+}
+
 /// A name without a trailing slash. None of its characters has a meaning in a policy.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Scope(String);

@@ -10,7 +10,7 @@ use proto::sign_in::v1::ListSignInProvidersRequest;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
-const GITHUB_ISSUER: &str = "https://token.actions.githubusercontent.com";
+pub(crate) const GITHUB_ISSUER: &str = "https://token.actions.githubusercontent.com";
 
 /// IAM's limit for users and roles.
 const NAME_BYTES_MAX: usize = 64;
@@ -89,29 +89,34 @@ impl Subject {
             return Ok(Self { name: name.clone(), kind });
         }
 
+        let url = match &arguments.provider {
+            Some(url) => url.clone(),
+            None if arguments.github.is_some() => GITHUB_ISSUER.to_owned(),
+            None => only_sign_in_provider(account).await?,
+        };
+        let issuer = url.trim_start_matches("https://");
+        Self::federated(arguments, issuer, &provider_arn(account, issuer))
+    }
+
+    /// The role of a group or workload.
+    pub(crate) fn federated(arguments: &Grantee, issuer: &str, provider_arn: &str) -> Result<Self> {
         let Claim { label, operator, name, value } = Claim::parse(arguments)?;
         // StringEquals has no wildcards, but it expands variables.
         ensure!(
             !value.is_empty() && !value.contains("${") && !value.contains(char::is_control),
             "{value:?} must not be empty, or contain ${{ or a control character"
         );
-        let url = match &arguments.provider {
-            Some(url) => url.clone(),
-            None if arguments.github.is_some() => GITHUB_ISSUER.to_owned(),
-            None => only_sign_in_provider(account).await?,
-        };
-        let issuer = url.trim_start_matches("https://").to_owned();
 
         let key = format!("{issuer}:{name}");
         let name = unique_name(&label, &format!("{key}\n{value}"));
         let statement = json!({
             "Effect": "Allow",
             "Action": "sts:AssumeRoleWithWebIdentity",
-            "Principal": {"Federated": provider_arn(account, &issuer)},
+            "Principal": {"Federated": provider_arn},
             "Condition": {operator: {key: value}},
         });
         let trust_policy = json!({"Version": "2012-10-17", "Statement": [statement]});
-        Ok(Self { name, kind: SubjectKind::Federated { issuer, trust_policy } })
+        Ok(Self { name, kind: SubjectKind::Federated { issuer: issuer.to_owned(), trust_policy } })
     }
 
     pub(crate) fn is_user(&self) -> bool {

@@ -42,6 +42,11 @@ pub(super) struct Actor {
 }
 
 impl Identity {
+    /// The text of a role's trust policy.
+    pub fn trust_policy(&self) -> Option<&str> {
+        Some(self.trust.as_ref()?.policy.as_ref()?.text())
+    }
+
     /// The user, or the role's session with this name.
     pub(super) fn actor(&self, session: &str) -> Actor {
         let user = Actor {

@@ -20,13 +20,18 @@ pub struct Route {
     pub reasons: BTreeSet<String>,
     /// What the access depends on. Empty if it depends on nothing.
     pub conditions: BTreeSet<String>,
-    /// The short form of `reasons`, for a plan: the names of the policies.
-    pub(super) policies: BTreeSet<String>,
+    /// The short form of `reasons`: the names of the policies that allow the calls.
+    pub policies: BTreeSet<String>,
     /// The short form of `conditions`: a statement is represented by its open keys.
     pub(super) depends_on: BTreeSet<String>,
 }
 
 impl Route {
+    /// True if a KMS grant is among its reasons.
+    pub fn has_kms_grant(&self) -> bool {
+        self.reasons.iter().any(|reason| reason.starts_with("grant "))
+    }
+
     pub(super) fn depending_on(condition: &str) -> Self {
         let mut route = Self::default();
         route.add_condition(condition.to_owned());

@@ -85,6 +85,8 @@ pub fn folder_readers(identities: &[Identity], targets: impl Iterator<Item = Tar
 /// Adds the route to another value, and returns the bytes of new text. Unlike an alternative, it cancels no condition.
 fn merge(merged: &mut Route, route: Route) -> usize {
     merged.actions.extend(route.actions);
+    // Each of these is the beginning of a reason, so the reasons limit their size.
+    merged.policies.extend(route.policies);
     add_new(&mut merged.reasons, route.reasons) + add_new(&mut merged.conditions, route.conditions)
 }
 

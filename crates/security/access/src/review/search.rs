@@ -42,6 +42,13 @@ fn mark_row_limit(readers: &mut [Reader]) {
     }
 }
 
+impl Route {
+    /// The reason that says that the search has stopped for this identity, if it has.
+    pub fn row_limit_note(&self) -> Option<&String> {
+        self.reasons.iter().find(|reason| reason.starts_with("(only "))
+    }
+}
+
 /// A role that can read.
 #[derive(Clone, Copy)]
 struct FoundRole {
