@@ -313,7 +313,7 @@ def test_a_dry_run_finds_a_policy_that_cannot_be_rewritten(source, unique):
 def test_a_dry_run_only_warns_of_a_denial(source, unique):
     source.client("ssm").put_parameter(Name=f"/{unique}/a", Type="String", Value="1")
     done = run(source, "import", "--from-aws", "--path", f"/{unique}", "--dry-run", **login(unique, "ssm:PutParameter"))
-    assert done.returncode == 3 and "warning: it would fail: PutParameter: AccessDenied" in done.stderr, done.stderr
+    assert done.returncode == 3 and ": it would fail: PutParameter: AccessDenied" in done.stderr, done.stderr
 
 
 def test_a_value_and_its_policy_arrive_together(source, unique):

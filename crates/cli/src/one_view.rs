@@ -10,7 +10,7 @@ const TOO_LARGE: &str = "are too many or too large for one read";
 pub fn note_consistency(consistency: client::Consistency) {
     static WARNING: Once = Once::new();
     if consistency == client::Consistency::TooLarge {
-        WARNING.call_once(|| warn("the values", TOO_LARGE));
+        WARNING.call_once(|| warn_of_single_reads("the values", TOO_LARGE));
     }
 }
 
@@ -21,11 +21,11 @@ pub fn note_place(place: &Place<'_>, contents: &Contents) {
         Consistency::TooLarge => TOO_LARGE,
         Consistency::Changing => "keep being created or deleted",
     };
-    warn(&format!("the values in {}", place.path), reason);
+    warn_of_single_reads(&format!("the values in {}", place.path), reason);
 }
 
-fn warn(values: &str, reason: &str) {
-    output::note(&format!(
-        "warning: {values} {reason}, so they were read one by one. A concurrent change can show in only some of them."
+fn warn_of_single_reads(values: &str, reason: &str) {
+    output::warn(&format!(
+        "{values} {reason}, so they were read one by one. A concurrent change can show in only some of them."
     ));
 }

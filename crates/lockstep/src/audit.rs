@@ -6,7 +6,7 @@ use crate::args::{Audit, AuditTask, DEFAULT_CONFIG};
 use anyhow::{Context as _, Result, anyhow, ensure};
 use audit_trail::{Links, Summary, TrailName, describe_deletion};
 use cli::files::Replacement;
-use cli::output::{note, print, table};
+use cli::output::{note, print, table, warn};
 use jiff::Timestamp;
 use node::DataDirectory;
 use node::v1::GetAuditTrailsRequest;
@@ -71,17 +71,17 @@ fn verify(path: &Path, key: Option<&Path>) -> Result<ExitCode> {
     }
     let unreadable: Vec<&String> = trails.values().flat_map(|summary| &summary.unreadable).collect();
     for damage in &unreadable {
-        note(&format!("warning: {damage}. They are lost, unless a keeper had copied them."));
+        warn(&format!("{damage}. They are lost, unless a keeper had copied them."));
     }
     let mut has_deletions = false;
     for (trail, summary) in &trails {
         for (account, period) in &summary.deleted {
-            note(&format!("warning: trail {trail}: {}.", describe_deletion(account, period.to)));
+            warn(&format!("trail {trail}: {}.", describe_deletion(account, period.to)));
             has_deletions = true;
         }
         for (first, last) in summary.unanchored.runs() {
-            note(&format!(
-                "warning: trail {trail}: only a replaced key vouches for the excerpts of blocks {first} to {last}. \
+            warn(&format!(
+                "trail {trail}: only a replaced key vouches for the excerpts of blocks {first} to {last}. \
                  If it was stolen, compare them with another keeper's."
             ));
         }
@@ -154,7 +154,7 @@ fn check_for_holes(trails: &Path, from: &str, to: &str) -> Result<()> {
     let deletions =
         audit_trail::deletions_in(trails, times).with_context(|| format!("cannot read {}", trails.display()))?;
     for (account, period) in deletions {
-        note(&format!("warning: {}.", describe_deletion(&account, period.to)));
+        warn(&format!("{}.", describe_deletion(&account, period.to)));
     }
     if !trails.is_dir() {
         return Ok(());
@@ -163,7 +163,7 @@ fn check_for_holes(trails: &Path, from: &str, to: &str) -> Result<()> {
     let holes = audit_trail::holes_in(trails).with_context(|| format!("cannot read {}", trails.display()))?;
     for hole in holes.iter().filter(|hole| hole.overlaps(times)) {
         ensure!(hole.is_accepted, "{hole}. Another keeper may have the records");
-        note(&format!("warning: {hole}. An operator has accepted the loss."));
+        warn(&format!("{hole}. An operator has accepted the loss."));
     }
     Ok(())
 }

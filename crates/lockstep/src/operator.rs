@@ -33,7 +33,7 @@ use crate::args::{AccountTask, CredentialTask, Operator, SealTask, SnapshotTask,
 use crate::status::{operated, operated_regions};
 use account::Account;
 use anyhow::{Context as _, Result, anyhow};
-use cli::output::{note, table};
+use cli::output::{note, table, warn};
 use node::admin::AdminClient;
 use node::v1::{
     CreateJoinTokenRequest, InitRequest, JoinRequest, JoinResponse, RemoveRequest, RenewNodeCertificateRequest,
@@ -229,7 +229,7 @@ async fn reload(node: &mut AdminClient) -> Result<Reply> {
         if text.is_empty() { "The node already runs with the options in its configuration file." } else { "" };
 
     for warning in &warnings {
-        note(&format!("warning: {warning}"));
+        warn(warning);
     }
     let response = Reply::value(
         json!({ "reloaded": reloaded, "need_restart": need_restart, "warnings": warnings }),

@@ -25,7 +25,9 @@ pub fn run(arguments: &args::Server) -> Result<ExitCode> {
     }
     let config = node::Config::load(&arguments.config)?;
     if arguments.check {
-        node::check(&config)?.iter().for_each(|warning| output::complain(warning));
+        for warning in node::check(&config)? {
+            output::warn(warning.trim_start_matches("warning: "));
+        }
         output::say(toml::to_string(&config)?.trim_end());
         return Ok(ExitCode::SUCCESS);
     }

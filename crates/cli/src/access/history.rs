@@ -40,7 +40,7 @@ pub(super) async fn run(arguments: &AccessHistory) -> Result<()> {
         ));
     }
     for warning in &history.warnings {
-        output::complain(&format!("warning: {warning}"));
+        output::warn(warning);
     }
     Ok(())
 }

@@ -23,12 +23,10 @@ pub(super) async fn run(arguments: &ListGrants) -> Result<()> {
 
     let edited: BTreeSet<&String> = rows.iter().filter(|row| row.recognized.is_none()).map(|row| &row.policy).collect();
     for policy in edited {
-        output::complain(&format!("warning: somebody else has written or edited {policy}. It can allow anything"));
+        output::warn(&format!("somebody else has written or edited {policy}. It can allow anything"));
     }
     if rows.iter().flat_map(|row| &row.recognized).any(|recognized| !recognized.form.binds_denies) {
-        output::complain(
-            "warning: a grant without BINDS_DENIES can bypass a Deny on a parameter. Grant it again to convert it",
-        );
+        output::warn("a grant without BINDS_DENIES can bypass a Deny on a parameter. Grant it again to convert it");
     }
     Ok(())
 }

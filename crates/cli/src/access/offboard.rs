@@ -25,7 +25,7 @@ pub(super) async fn run(arguments: &Offboard) -> Result<ExitCode> {
         Output::Table => print_tables(&report)?,
     }
     for warning in &report.warnings {
-        output::complain(&format!("warning: {warning}"));
+        output::warn(warning);
     }
     for error in &report.errors {
         output::complain(error);

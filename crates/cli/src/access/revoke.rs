@@ -45,7 +45,7 @@ pub(super) async fn run(arguments: &AccessChange) -> Result<ExitCode> {
         print_table(&calls)?;
     }
     for warning in &warnings {
-        output::complain(&format!("warning: {warning}"));
+        output::warn(warning);
     }
 
     let verbs: BTreeSet<&str> = grants.iter().map(|grant| grant.permission.name()).collect();

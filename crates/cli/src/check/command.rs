@@ -59,8 +59,8 @@ async fn check(sandbox: &Sandbox, arguments: &Check) -> Result<Report> {
     ensure!(!sandbox.stop().is_requested(), "interrupted before the load began");
     output::note(&format!("Checking for {} s. Ctrl-C ends the load early.", arguments.seconds));
     if arguments.seconds > EVENT_WARNING_SECONDS {
-        output::note(
-            "warning: the load writes up to 38 events a second, and a Region keeps 100,000. Undelivered events of this account can be \
+        output::warn(
+            "the load writes up to 38 events a second, and a Region keeps 100,000. Undelivered events of this account can be \
              dropped after 44 minutes, or earlier on a busy cluster. Use an account of its own for a long run.",
         );
     }

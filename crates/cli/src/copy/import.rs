@@ -5,7 +5,7 @@ use super::state::{Ends, State};
 use super::vault;
 use super::writer::{Sent, VALUES_PER_ROUND, Writer, explain};
 use crate::args::Import;
-use crate::output::{complain, note, print};
+use crate::output::{complain, note, print, warn};
 use crate::progress;
 use anyhow::{Context as _, Result};
 use api::Api;
@@ -84,7 +84,7 @@ async fn from_aws(arguments: &Import) -> Result<ExitCode> {
 
     let Importer { listed, compared, different, failed, change_ids, .. } = importer;
     if listed.is_empty() {
-        note("warning: nothing was selected. Check the Region and the account of the source");
+        warn("nothing was selected. Check the Region and the account of the source");
     }
     if different > 0 && !arguments.dry_run {
         note(&describe_change(&change_ids));

@@ -1,7 +1,7 @@
 //! The state file of `lockstep import`: the records of what earlier imports have written. See `docs/import.md`.
 
 use crate::files::{self, Replacement};
-use crate::output::note;
+use crate::output::warn;
 use anyhow::{Context as _, Result, ensure};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -66,7 +66,7 @@ impl State {
                 );
                 destinations = read(path)?.destinations;
             }
-            None => note("warning: this import keeps no record, because HOME is not set. --state names a file for it"),
+            None => warn("this import keeps no record, because HOME is not set. --state names a file for it"),
         }
 
         let Home { region, account, .. } = ends.home;
@@ -117,7 +117,7 @@ impl State {
         let Some(path) = self.path.as_deref().filter(|_| !self.unsaved.is_empty()) else { return };
         let started = Instant::now();
         if let Err(cause) = merge(path, &self.destination, std::mem::take(&mut self.unsaved)) {
-            note(&format!("warning: this import keeps no record: {cause:#}. --state names another file"));
+            warn(&format!("this import keeps no record: {cause:#}. --state names another file"));
             self.path = None;
         }
         self.save_at = Instant::now() + SAVE_PAUSE_MIN.max(started.elapsed() * SAVE_TIME_SHARE);

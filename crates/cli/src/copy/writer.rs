@@ -1,7 +1,7 @@
 //! Collects the plans of `import` and `mirror`, prints their notes, and has them written in batches that are as large as possible.
 
 use super::state::State;
-use crate::output::note;
+use crate::output::{note, warn};
 use api::Api;
 use std::collections::{BTreeMap, BTreeSet};
 use transfer::plan::{Conflict, Difference, Plan};
@@ -128,11 +128,11 @@ impl<'a, T> Writer<'a, T> {
             Ok(failures) => {
                 for (plan, failure) in plans.iter().zip(failures) {
                     if let Some(failure) = failure {
-                        note(&format!("{}: warning: it would fail: {failure}", plan.subject()));
+                        warn(&format!("{}: it would fail: {failure}", plan.subject()));
                     }
                 }
             }
-            Err(cause) => note(&format!("warning: failed to try the writes: {cause}")),
+            Err(cause) => warn(&format!("failed to try the writes: {cause}")),
         }
     }
 

@@ -25,8 +25,8 @@ pub(super) async fn run(store: &Store, arguments: &Put, parameter: PutParameter)
     let value = read_value(arguments)?;
     ensure!(!value.is_empty(), "the value is empty");
     if let Some(encoding) = foreign_encoding(&value) {
-        output::complain(&format!(
-            "warning: the value looks like text in {encoding}, which `exec` and `render` cannot use. \
+        output::warn(&format!(
+            "the value looks like text in {encoding}, which `exec` and `render` cannot use. \
              `iconv -f {encoding} -t UTF-8` converts it"
         ));
     }
@@ -130,11 +130,11 @@ fn warn_of_mistakes(arguments: &Put, value: &[u8]) {
         output::note("The byte order mark at the start is part of the value.");
     }
     if let Some(error) = json::error_in_object(value) {
-        output::complain(&format!("warning: the value begins like a JSON object, but is not valid JSON: {error}"));
+        output::warn(&format!("the value begins like a JSON object, but is not valid JSON: {error}"));
     }
     if arguments.field.is_none() && arguments.value.as_deref().is_some_and(is_assignment) {
-        output::complain(
-            "warning: an argument of the form MEMBER=VALUE replaces the whole value. `put NAME --field MEMBER VALUE` \
+        output::warn(
+            "an argument of the form MEMBER=VALUE replaces the whole value. `put NAME --field MEMBER VALUE` \
              sets one member, and `rollback NAME` brings back the previous value",
         );
     }

@@ -32,9 +32,7 @@ pub(super) async fn run(store: &Store, Rollback { name, to, if_version, options 
         Kind::Parameter => store_again(store, name, target, &current, options.dry_run).await?,
         Kind::Secret => {
             if let Some(warning) = login_warning(store, name, to.as_deref(), &target.version).await {
-                output::complain(&format!(
-                    "warning: {warning}. A rollback changes only the secret, not the server that checks it."
-                ));
+                output::warn(&format!("{warning}. A rollback changes only the secret, not the server that checks it."));
             }
             if options.dry_run { None } else { Some(make_current(store, name, target, current).await?) }
         }

@@ -220,7 +220,7 @@ impl Store {
             // Older servers record none.
             Err(status) if status.code() == tonic::Code::Unimplemented => Vec::new(),
             Err(status) => {
-                output::complain(&format!("warning: failed to list the authors: {}", status.message()));
+                output::warn(&format!("failed to list the authors: {}", status.message()));
                 Vec::new()
             }
         };

@@ -2,7 +2,7 @@
 
 use super::limits;
 use anyhow::{Context as _, Result, ensure};
-use cli::output::complain;
+use cli::output::warn;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
 use tokio::net::{TcpListener, UnixListener, UnixStream};
@@ -21,8 +21,8 @@ pub async fn bind(port: u16, extra: Option<IpAddr>) -> Result<Vec<TcpListener>> 
         listeners.push(bind_one(LOOPBACK, port).await?);
     }
     if !address.is_loopback() {
-        complain(&format!(
-            "warning: listening on {} without TLS or authentication. Whoever reaches it can read, change and delete everything",
+        warn(&format!(
+            "listening on {} without TLS or authentication. Whoever reaches it can read, change and delete everything",
             SocketAddr::new(address, port)
         ));
     }

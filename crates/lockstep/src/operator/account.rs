@@ -27,7 +27,8 @@ impl Account {
     /// Adds a warning to a response if the account was unknown.
     pub(super) fn warn_if_new(&self, mut response: Reply) -> Reply {
         if self.is_new {
-            let warning = format!("Account {} was unknown. `lockstep operator account list` shows all.", self.id);
+            let warning =
+                format!("warning: account {} was unknown. `lockstep operator account list` shows all.", self.id);
             response.explanation = format!("{}\n{warning}", response.explanation).trim_start().to_owned();
         }
         response

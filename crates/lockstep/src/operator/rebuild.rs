@@ -4,7 +4,7 @@ use super::rejected;
 use super::response::Reply;
 use super::snapshot::describe_unreadable;
 use anyhow::{Result, bail};
-use cli::output::{confirm, note};
+use cli::output::{confirm, warn};
 use node::admin::AdminClient;
 use node::v1::{RebuildRequest, RebuildResponse};
 use serde_json::json;
@@ -13,7 +13,7 @@ use tonic::Code;
 pub(super) async fn run(node: &mut AdminClient, yes: bool) -> Result<Reply> {
     let response = match node.rebuild(RebuildRequest { accept_loss: yes }).await {
         Err(question) if question.code() == Code::Aborted => {
-            note(&format!("warning: {}.", question.message()));
+            warn(&format!("{}.", question.message()));
             if !confirm("Delete the database, and rebuild the node?")? {
                 bail!("nothing was changed");
             }

@@ -3,7 +3,7 @@
 use super::rejected;
 use super::response::Reply;
 use anyhow::{Context as _, Result, bail};
-use cli::output::{confirm, note};
+use cli::output::{confirm, note, warn};
 use node::admin::AdminClient;
 use node::v1::{Membership, Phase, RecoverRequest, RecoveryPlan, StatusRequest, StatusResponse};
 use serde_json::json;
@@ -16,7 +16,7 @@ const RECOVERY_TIMEOUT: Duration = Duration::from_secs(180);
 /// Pause between two looks at the node.
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// After the recovery, the node's records count as the whole cluster's.
-const AUDIT_WARNING: &str = "warning: this node may lack the audit records of other nodes. After the recovery, searches and exports omit them \
+const AUDIT_WARNING: &str = "this node may lack the audit records of other nodes. After the recovery, searches and exports omit them \
                              without an error. Keep the directory `audit` of a voter or a standby node, if one is left.";
 
 /// Shows what may be lost, asks, and waits until the node serves clients.
@@ -26,7 +26,7 @@ pub(super) async fn run(node: &mut AdminClient, socket: &Path, yes: bool) -> Res
 
     let audit = fetch_status(socket).await.and_then(|status| status.audit);
     if !audit.is_some_and(|audit| audit.has_all_trails) {
-        note(AUDIT_WARNING);
+        warn(AUDIT_WARNING);
     }
 
     if !yes && !confirm("Recover the cluster on this node?")? {

@@ -5,7 +5,7 @@ use super::rejected;
 use super::response::Reply;
 use crate::args::SiteTask;
 use anyhow::{Context as _, Result, bail};
-use cli::output::{confirm, note, table};
+use cli::output::{confirm, note, table, warn};
 use node::admin::AdminClient;
 use node::v1::{DrillSiteRequest, PromoteSiteRequest, PromotionPlan, StandbyNode, SwitchOverRequest};
 use serde_json::json;
@@ -17,9 +17,7 @@ pub(super) async fn run(node: &mut AdminClient, socket: &Path, task: &SiteTask) 
         SiteTask::Switchover { site } => {
             let done = node.switch_over(SwitchOverRequest { site: site.clone() }).await.map_err(rejected)?.into_inner();
             let document = json!({ "site": site, "voters": done.voter_ids, "leader_id": done.leader_id, "warnings": done.warnings });
-            done.warnings
-                .iter()
-                .for_each(|warning| note(&format!("warning: {}", warning.replace(char::is_control, " "))));
+            done.warnings.iter().for_each(|warning| warn(&warning.replace(char::is_control, " ")));
             Ok(Reply::done(document, format!("Site {site} is active, and node {} leads.", done.leader_id)))
         }
         SiteTask::Drill => Ok(drill_reply(&node.drill_site(DrillSiteRequest {}).await.map_err(rejected)?.into_inner())),

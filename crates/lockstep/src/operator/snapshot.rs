@@ -4,7 +4,7 @@ use super::response::Reply;
 use super::{rejected, seal};
 use crate::args::DEFAULT_CONFIG;
 use anyhow::{Context as _, Result, bail};
-use cli::output::note;
+use cli::output::warn;
 use cli::progress;
 use futures::stream::BoxStream;
 use futures::{StreamExt as _, TryStreamExt as _};
@@ -75,9 +75,9 @@ async fn begin_save(
         Ok(mut node) => {
             let status = node.status(StatusRequest {}).await.map(|status| status.into_inner()).unwrap_or_default();
             if status.superseded {
-                note("warning: another incarnation has replaced this node's. The file has only what this node has.");
+                warn("another incarnation has replaced this node's. The file has only what this node has.");
             } else if status.phase() == Phase::Quarantined {
-                note("warning: the node is quarantined. The file has only what this node has.");
+                warn("the node is quarantined. The file has only what this node has.");
             }
             return Ok(node.save_snapshot(SaveSnapshotRequest {}).await.map_err(rejected)?.into_inner().boxed());
         }
@@ -87,7 +87,7 @@ async fn begin_save(
     let is_stopped =
         |data: &&Path| DataDirectory::admin_socket_in(data) == socket && DataDirectory::identity_in(data).exists();
     let data = socket.parent().filter(is_stopped).ok_or(unreachable)?;
-    note("warning: the node does not run. The file has only what its data directory has.");
+    warn("the node does not run. The file has only what its data directory has.");
     let seals = config.map_or(SealsFrom::LastStartOr(Path::new(DEFAULT_CONFIG)), SealsFrom::File);
     Ok(node::save_stopped(data, seals, || seal::read_share().ok().flatten()).await?.boxed())
 }

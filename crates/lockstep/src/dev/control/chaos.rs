@@ -48,7 +48,7 @@ pub async fn run(
     let summary = outages.summary();
     timeline.print(&format!("end of seed {seed}; faults: {}; {summary}", chaos.faults));
     if chaos.faults == 0 {
-        timeline.print("warning: the run has ended before the first fault, so it has tested no failover");
+        cli::output::warn("the run has ended before the first fault, so it has tested no failover");
     }
     match failure {
         Some(cause) if code == ExitCode::SUCCESS => Err(cause.context("the schedule of faults has stopped early")),
