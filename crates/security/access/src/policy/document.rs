@@ -106,19 +106,7 @@ impl Policy {
 
     /// The byte ranges of the statements in the text.
     pub fn positions(&self) -> Vec<Range<usize>> {
-        let members: BTreeMap<String, &RawValue> = serde_json::from_str(&self.text).expect("a policy is JSON");
-        let text = members.get("Statement").expect("a policy has a statement").get();
-        let statements: Vec<&str> = match serde_json::from_str::<Vec<&RawValue>>(text) {
-            Ok(list) => list.into_iter().map(RawValue::get).collect(),
-            Err(_) => vec![text],
-        };
-
-        // Each `RawValue` is a slice of `self.text`, so the difference of the addresses is its offset.
-        let position = |statement: &str| {
-            let start = statement.as_ptr().addr() - self.text.as_ptr().addr();
-            start..start + statement.len()
-        };
-        statements.into_iter().map(position).collect()
+        statement_positions(&self.text).expect("a policy is JSON, and has a statement")
     }
 
     /// True if the decision can depend on attributes of a resource, such as tags and aliases. They change without a change of a policy.
@@ -224,4 +212,21 @@ impl Policy {
     pub(super) fn must_allow(&self) -> bool {
         matches!(self.kind, PolicyKind::Key | PolicyKind::Trust)
     }
+}
+
+/// See [`Policy::positions`]. `None` unless the text is a JSON object with the member `Statement`.
+pub(super) fn statement_positions(document: &str) -> Option<Vec<Range<usize>>> {
+    let members: BTreeMap<String, &RawValue> = serde_json::from_str(document).ok()?;
+    let text = members.get("Statement")?.get();
+    let statements: Vec<&str> = match serde_json::from_str::<Vec<&RawValue>>(text) {
+        Ok(list) => list.into_iter().map(RawValue::get).collect(),
+        Err(_) => vec![text],
+    };
+
+    // Each `RawValue` is a slice of `document`, so the difference of the addresses is its offset.
+    let position = |statement: &str| {
+        let start = statement.as_ptr().addr() - document.as_ptr().addr();
+        start..start + statement.len()
+    };
+    Some(statements.into_iter().map(position).collect())
 }

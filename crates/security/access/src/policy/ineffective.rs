@@ -7,7 +7,7 @@ use super::json::Json;
 use super::known_actions::{ActionPattern, KnownAction};
 use super::pattern::Budget;
 use super::shape::Shape;
-use super::{Effect, Policy, PolicyKind};
+use super::{Effect, Mistake, Policy, PolicyKind};
 use crate::ResourceType;
 use crate::limits::POLICY_CHECK_STEPS_MAX;
 use std::collections::BTreeSet;
@@ -22,9 +22,10 @@ pub fn ineffective_statements(text: &str, kind: PolicyKind, arn: Option<&str>) -
     if text.trim().is_empty() {
         return Vec::new();
     }
-    let policy = match Policy::parse(kind, text) {
-        Ok(policy) => policy,
-        Err(malformed) => return vec![format!("The policy was not checked, because it is not valid: {malformed}")],
+    let Ok(policy) = Policy::parse(kind, text) else {
+        // This can quote the text, but a review passes only policies that parse.
+        let mistake = Mistake::find(kind, text).expect("the text does not parse");
+        return vec![format!("The policy was not checked, because it is not valid: {mistake}")];
     };
     let document: Json = serde_json::from_str(text).expect("a policy is JSON");
     let check = Check { holder: Holder::of(kind, arn), budget: Budget::new(POLICY_CHECK_STEPS_MAX) };

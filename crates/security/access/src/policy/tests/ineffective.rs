@@ -143,7 +143,7 @@ fn ineffective_statements_have_their_number_and_sid() {
 
 #[test]
 fn ineffective_statements_says_what_it_did_not_check() {
-    let invalid = "The policy was not checked, because it is not valid: Syntax errors in policy.";
+    let invalid = "The policy was not checked, because it is not valid: EOF while parsing an object at line 1 column 1";
     assert_eq!(ineffective_statements("{", PolicyKind::Key, None), [invalid]);
 
     let text = document(PolicyKind::Identity, json!({ "Action": vec!["iam:*q"; 10_000], "Resource": "*" }));
