@@ -139,7 +139,7 @@ def test_a_web_identity_comes_from_variables_or_a_profile(home, provider, role):
     assert f"{token}: No such file" in home.error(*command, **variables)
     token.write_text(provider.token(sub="bob"))
     error = home.error(*command, **variables)
-    assert "AccessDenied" in error and token.read_text() not in error
+    assert "AccessDenied" in error and 'subject "bob"' in error and token.read_text().split(".")[2] not in error
     token.write_text(provider.token())
     assert account(home, **variables) == ACCOUNT
     token.write_text(f"\ufeff{provider.token()}\r\n")

@@ -55,7 +55,7 @@ pub use follow::Follow;
 pub use one_view::{Consistency, ValueRead, ValuesRead};
 pub use pages::Pages;
 pub use provider::{CredentialProvider, CredentialsError, Session};
-pub use references::{ReferenceError, Referenced, ReferencedValues, ResolvedPart, referenced};
+pub use references::{ReferenceError, ReferenceReads, Referenced, ReferencedValues, ResolvedPart, referenced};
 pub use retry::FailureKind;
 pub use secret_cache::SecretCache;
 pub use secret_watch::SecretWatch;

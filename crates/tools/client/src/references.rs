@@ -77,6 +77,11 @@ pub struct ReferencedValues<'a> {
     consistency: Consistency,
 }
 
+/// The reads that several texts need, for a caller that has further reads for the same view. It is for Lockstep's own tools, and not
+/// a part of the released API.
+#[doc(hidden)]
+pub struct ReferenceReads(BTreeMap<Reference, ValueRead>);
+
 /// The value in a response, or why it has none.
 type Text = Result<Zeroizing<String>, &'static str>;
 
@@ -114,26 +119,47 @@ impl Client {
     /// # Errors
     /// [`ReferenceError::Invalid`]. [`ReferencedValues::resolve_with`] returns the errors of the reads.
     pub async fn read_references<'a>(&self, text: &'a str) -> Result<ReferencedValues<'a>, ReferenceError> {
-        let mut requests = BTreeMap::new();
-        let mut rest = text;
-        while let Some(found) = next(rest)? {
-            let (service, operation, request) = found.reference.request();
-            requests.entry(read_of(&found.reference)).or_insert_with(|| ValueRead::new(service, operation, request));
-            rest = found.after;
-        }
-        let (references, requests): (Vec<Reference>, Vec<ValueRead>) = requests.into_iter().unzip();
-        let (results, consistency) = match self.read_values(&requests).await {
+        let references = ReferenceReads::of([text])?;
+        let reads: Vec<ValueRead> = references.reads().collect();
+        let (results, consistency) = match self.read_values(&reads).await {
             Ok(values) => (values.results, values.consistency),
-            Err(cause) => (vec![Err(cause); requests.len()], Consistency::OneView),
+            Err(cause) => (vec![Err(cause); reads.len()], Consistency::OneView),
         };
+        Ok(ReferencedValues { text, ..references.values(results, consistency) })
+    }
+}
 
+impl ReferenceReads {
+    /// # Errors
+    /// [`ReferenceError::Invalid`]
+    pub fn of<'a>(texts: impl IntoIterator<Item = &'a str>) -> Result<Self, ReferenceError> {
+        let mut requests = BTreeMap::new();
+        for mut rest in texts {
+            while let Some(found) = next(rest)? {
+                let (service, operation, request) = found.reference.request();
+                requests
+                    .entry(read_of(&found.reference))
+                    .or_insert_with(|| ValueRead::new(service, operation, request));
+                rest = found.after;
+            }
+        }
+        Ok(Self(requests))
+    }
+
+    /// The reads for [`Client::read_values`].
+    pub fn reads(&self) -> impl Iterator<Item = ValueRead> {
+        self.0.values().cloned()
+    }
+
+    /// Takes the results of [`Self::reads`]. [`ReferencedValues::resolve_in`] then resolves each of the texts.
+    pub fn values(self, results: Vec<Result<Value, CallError>>, consistency: Consistency) -> ReferencedValues<'static> {
         let mut by_arn = BTreeMap::new();
         let mut reads = BTreeMap::new();
-        for (reference, result) in references.into_iter().zip(results) {
+        for (reference, result) in self.0.into_keys().zip(results) {
             let text = result.map(|response| first_text(&reference, response, &mut by_arn));
             reads.insert(reference, text);
         }
-        Ok(ReferencedValues { text, reads, consistency })
+        ReferencedValues { text: "", reads, consistency }
     }
 }
 
@@ -149,10 +175,20 @@ impl ReferencedValues<'_> {
     /// [`ReferenceError`] for the first reference without a value, or the first error of `emit`
     pub fn resolve_with<E: From<ReferenceError>>(
         &self,
+        emit: impl FnMut(ResolvedPart<'_>) -> Result<(), E>,
+    ) -> Result<(), E> {
+        self.resolve_in(self.text, emit)
+    }
+
+    /// As [`Self::resolve_with`], for one of the texts of [`ReferenceReads`].
+    #[doc(hidden)]
+    pub fn resolve_in<E: From<ReferenceError>>(
+        &self,
+        text: &str,
         mut emit: impl FnMut(ResolvedPart<'_>) -> Result<(), E>,
     ) -> Result<(), E> {
         let mut known = BTreeMap::<Reference, Zeroizing<String>>::new();
-        let mut rest = self.text;
+        let mut rest = text;
         while let Some(found) = next(rest)? {
             emit(ResolvedPart { source: found.before, value: None })?;
             if !known.contains_key(&found.reference) {

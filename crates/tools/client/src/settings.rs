@@ -39,6 +39,8 @@ type Variables<'a> = &'a dyn Fn(&str) -> Option<String>;
 pub struct Settings {
     /// The Region, endpoints and CA certificates. It has credentials only if the source is an access key.
     pub environment: Environment,
+    /// Further nodes of the cluster, which are called when the environment's endpoint does not respond.
+    pub fallback_endpoints: Vec<String>,
     source: Option<Source>,
 }
 
@@ -98,13 +100,14 @@ impl Settings {
             textfile::pem::certificates(pem)
                 .map_err(|cause| EnvironmentError::File { path, cause: cause.to_string() })?;
         }
-        Ok(Self { environment, source })
+        Ok(Self { environment, fallback_endpoints: Vec::new(), source })
     }
 
     /// Returns a client of a cluster, which also serves the STS calls of the source. Without a source, a cluster on this machine is called
     /// with the development key.
     pub fn client(&self) -> Builder {
         let builder = self.environment.builder().or_development_key();
+        let builder = self.fallback_endpoints.iter().fold(builder, Builder::endpoint);
         match self.source.clone() {
             Some(source) => builder.source(source, self.sts(Some(self.environment.cluster_endpoint()))),
             None => builder,
@@ -133,7 +136,11 @@ impl Settings {
     fn sts(&self, endpoint: Option<&str>) -> Sts {
         let region = self.environment.cluster_region().to_owned();
         let endpoint = endpoint.map_or_else(|| aws_endpoint("sts", &region), str::to_owned);
-        Sts { endpoints: vec![endpoint], region, authorities: self.environment.authorities.clone() }
+        let mut endpoints = vec![endpoint];
+        if endpoints[0] == self.environment.cluster_endpoint() {
+            endpoints.extend_from_slice(&self.fallback_endpoints);
+        }
+        Sts { endpoints, region, authorities: self.environment.authorities.clone() }
     }
 
     /// Implements [`Environment::load`].
@@ -154,7 +161,7 @@ impl Settings {
         files: &Files,
     ) -> Result<Environment, EnvironmentError> {
         let variable = |name: &str| variable(name).filter(|_| !TEMPORARY_SOURCES.contains(&name));
-        let Self { environment, source } = Self::of(profile_option, &variable, files)?;
+        let Self { environment, source, .. } = Self::of(profile_option, &variable, files)?;
 
         let name = profile_name(profile_option, &variable).unwrap_or_else(|| "default".to_owned());
         let is_temporary = source.is_some() && environment.credentials.is_none();

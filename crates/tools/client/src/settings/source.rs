@@ -14,6 +14,7 @@ use aws_credential_types::provider::ProvideCredentials;
 use aws_sdk_sts::config::Builder;
 use aws_sdk_sts::config::retry::RetryConfig;
 use aws_sdk_sts::error::{ProvideErrorMetadata, SdkError};
+use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine as _};
 use std::error::Error;
 use std::time::SystemTime;
 
@@ -138,8 +139,8 @@ impl Sts {
                 .set_duration_seconds(role.duration_seconds.map(i32::from))
                 .send()
         };
-        let response = self.try_endpoints(request).await.map_err(|cause| format!("{token_file}: {cause}"))?;
-        session_of_role(response.credentials)
+        let failed = |cause| format!("{token_file}{}: {cause}", describe_token(token.trim()).unwrap_or_default());
+        session_of_role(self.try_endpoints(request).await.map_err(failed)?.credentials)
     }
 
     /// Sends a request to one endpoint after the other, until one accepts or rejects it.
@@ -197,6 +198,14 @@ impl Sso {
     }
 }
 
+/// Returns the claims of a JWT that a trust policy compares. A server does not tell which one it has rejected, but the caller owns the
+/// token. They are no secret without the signature, and are quoted as JSON, so that they stay on one line of a job's log.
+fn describe_token(token: &str) -> Option<String> {
+    let payload = BASE64_URL_SAFE_NO_PAD.decode(token.split('.').nth(1)?.trim_end_matches('=')).ok()?;
+    let claims: serde_json::Value = serde_json::from_slice(&payload).ok()?;
+    Some(format!(" (subject {}, audience {}, issuer {})", claims.get("sub")?, claims["aud"], claims["iss"]))
+}
+
 async fn run(command: &str) -> Result<Session, String> {
     let loaded = provide(CredentialProcessProvider::new(command.to_owned())).await;
     // Replace the parser's message, because it can quote the output with its secrets.
@@ -251,4 +260,18 @@ fn causes(error: &(dyn Error + 'static)) -> String {
         std::iter::successors(Some(error), |cause| (*cause).source()).map(ToString::to_string).collect();
     causes.dedup();
     causes.join(": ").trim_end().to_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_token_is_described_by_its_claims_alone() {
+        let payload =
+            BASE64_URL_SAFE_NO_PAD.encode(r#"{"sub":"repo:a/b\n::x","aud":["sts"],"iss":"https://i","jti":"7"}"#);
+        let described = describe_token(&format!("header.{payload}.signature"));
+        assert_eq!(described.unwrap(), r#" (subject "repo:a/b\n::x", audience ["sts"], issuer "https://i")"#);
+        assert_eq!(describe_token("an.opaque.token"), None);
+    }
 }
