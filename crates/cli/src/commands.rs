@@ -5,7 +5,7 @@
 use crate::apply::{self, StackFile};
 use crate::args::{self, ChangeOptions, PutParameter, PutSecret, Values};
 use crate::values::{self, Kind};
-use crate::{access, key, render, sign_in};
+use crate::{access, key, project, render, sign_in};
 use anyhow::Result;
 use futures::future::LocalBoxFuture;
 use std::process::ExitCode;
@@ -46,6 +46,11 @@ pub fn key(command: args::Key) -> Command<'static> {
 /// `lockstep render`.
 pub fn render(arguments: &args::Render) -> Command<'_> {
     Box::pin(render::run(arguments))
+}
+
+/// `lockstep setup`.
+pub fn setup(arguments: &args::SetupProject) -> Command<'_> {
+    Box::pin(project::setup(arguments))
 }
 
 /// `lockstep login`.

@@ -13,7 +13,7 @@ use destination::Destination;
 use std::fs::{DirBuilder, File};
 use std::io::{Read, Write as _};
 use std::os::unix::fs::DirBuilderExt as _;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 /// The name of an input in messages.
 pub fn name(path: &Path) -> &Path {
@@ -42,6 +42,13 @@ pub fn read(path: &Path, bytes_max: usize) -> Result<Vec<u8>> {
     read.with_context(|| format!("{} cannot be read", name(path).display()))?;
     ensure!(bytes.len() <= bytes_max, "{} has more than the limit of {bytes_max} bytes", name(path).display());
     Ok(bytes)
+}
+
+/// The directory in which the program keeps the user's state. `None` without a home directory.
+pub(crate) fn state_directory() -> Option<PathBuf> {
+    let directory = |variable: &str| std::env::var_os(variable).map(PathBuf::from).filter(|path| path.is_absolute());
+    let state = directory("XDG_STATE_HOME").or_else(|| Some(directory("HOME")?.join(".local/state")))?;
+    Some(state.join("lockstep"))
 }
 
 /// Creates the directories above a file, with the mode 0700.

@@ -6,6 +6,7 @@
 
 mod authority;
 
+use crate::endpoints::Service;
 use crate::output::{complain, note};
 use crate::{args, signals};
 use anyhow::{Context as _, Result, ensure};
@@ -50,7 +51,7 @@ pub fn run(arguments: &args::KubernetesKms) -> Result<ExitCode> {
     let socket = &arguments.socket;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     runtime.block_on(async {
-        let plugin = Plugin { client: arguments.caller.client()?, key: arguments.key.clone() };
+        let plugin = Plugin { client: arguments.caller.client_for(&[Service::Kms])?, key: arguments.key.clone() };
         let listener = listen(socket).with_context(|| socket.display().to_string())?;
         note(&format!("serving {}", socket.display()));
 

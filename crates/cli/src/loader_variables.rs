@@ -45,6 +45,8 @@ const NAMES: &[&[&str]] = &[
         "ODBCSYSINI",
     ],
     &["ODBCINI", "GIO_EXTRA_MODULES", "GIO_MODULE_DIR", "GTK_MODULES", "GTK_PATH", "QT_PLUGIN_PATH"],
+    // It makes this program trust a project file.
+    &["LOCKSTEP_PROJECT"],
     // Tools whose settings name commands.
     &["GIT_CONFIG*", "GIT_SSH*", "GIT_ASKPASS", "GIT_EXEC_PATH", "GIT_EXTERNAL_DIFF", "GIT_PROXY_COMMAND", "GIT_DIR"],
     &["GIT_EDITOR", "GIT_PAGER", "GIT_TEMPLATE_DIR", "AWS_CONFIG_FILE", "AWS_SHARED_CREDENTIALS_FILE", "AWS_PAGER"],

@@ -4,14 +4,14 @@ mod escape;
 mod source;
 
 use crate::args::Render;
+use crate::endpoints::Service;
 use crate::files::KeptFile;
 use crate::follow::{Changes, retry_while_throttled};
 use crate::{files, signals};
 use anyhow::{Context as _, Result, ensure};
-use client::{Client, Referenced};
+use client::Referenced;
 use source::Template;
 use std::cell::Cell;
-use std::collections::BTreeSet;
 use std::path::Path;
 use std::time::Duration;
 
@@ -23,7 +23,11 @@ const COMMAND_TIME_MAX: Duration = Duration::from_secs(60);
 /// If a file cannot be read or written, a reference has no value, or the command fails.
 pub async fn run(arguments: &Render) -> Result<()> {
     let template = Template::read(arguments)?;
-    let client = arguments.caller.client()?;
+    let Referenced { parameters, secrets } = &template.referenced;
+    let services = [(Service::Ssm, parameters), (Service::SecretsManager, secrets)];
+    let services = services.into_iter().filter(|(_, names)| !names.is_empty()).map(|(service, _)| service);
+    let client = arguments.caller.client_for(&services.collect::<Vec<_>>())?;
+
     let out = arguments.out.as_deref().unwrap_or(Path::new("-"));
     if files::is_stream(out)? {
         ensure!(!arguments.follow, "with --follow, --out must be a regular file");
@@ -34,7 +38,8 @@ pub async fn run(arguments: &Render) -> Result<()> {
     }
 
     // Watch before the first read, so that no change is missed.
-    let changes = if arguments.follow { Some(watch(&client, template.referenced.clone()).await?) } else { None };
+    let changes =
+        if arguments.follow { Some(Changes::watch(&client, &[], template.referenced.clone()).await?) } else { None };
     let target =
         Target { file: KeptFile::new(out), command: arguments.exec.as_deref(), has_run_command: Cell::new(false) };
     let render = async || template.render(&client).await;
@@ -58,26 +63,6 @@ pub async fn run(arguments: &Render) -> Result<()> {
         never = following => never,
         never = target.file.keep_restoring() => never,
     }
-}
-
-/// Watches the referenced secrets, and the parent path of each parameter. Parameters that are named by ARN, and AWS's
-/// public ones, are only read periodically.
-async fn watch(client: &Client, referenced: Referenced) -> Result<Changes> {
-    let Referenced { parameters, mut secrets } = referenced;
-    let mut paths = BTreeSet::new();
-    for name in parameters.iter().filter(|name| !name.starts_with("arn:")) {
-        // Drop the selector of a version or label.
-        let name = name.split(':').next().unwrap_or_default();
-        if let Some(secret) = name.strip_prefix("/aws/reference/secretsmanager/") {
-            secrets.insert(secret.to_owned());
-        } else if !name.starts_with("/aws/") {
-            let parent = name.rsplit_once('/').map_or("", |(path, _)| path.trim_start_matches('/'));
-            paths.insert(format!("/{parent}"));
-        }
-    }
-    let changes = Changes::watch(client, &[], &Vec::from_iter(secrets)).await?;
-    changes.watch_or_poll(client, &Vec::from_iter(paths)).await?;
-    Ok(changes)
 }
 
 /// The file, and the command that learns of its changes.

@@ -15,6 +15,7 @@ mod zone;
 #[cfg(feature = "server")]
 pub use self::{dev::*, inspect::*, operator::*, server::*, zone::*};
 pub use cli::args::*;
+pub use examples::with_tip;
 pub use help::command;
 
 use clap::{Parser, Subcommand};
@@ -70,6 +71,10 @@ pub enum Command {
     /// Runs a command with parameters and secrets as environment variables. With the path /app, the parameter
     /// /app/db/password becomes DB_PASSWORD.
     Exec(Exec),
+    /// Writes the project file .lockstep.toml, which remembers the cluster and the environments of an application.
+    Setup(SetupProject),
+    /// Shows the project file, and lets commands use it until it changes. The file chooses where your credentials go.
+    Accept(Accept),
     /// Writes certificates from Certificate Manager to files on this machine.
     #[command(subcommand)]
     Certificate(Certificate),

@@ -6,9 +6,14 @@ use crate::{audit, dev, events, explain, operator, server, status, zone};
 use anyhow::Context as _;
 use clap::FromArgMatches as _;
 use clap::error::ErrorKind;
-use cli::{apply, certificate, commands, copy, exec, hardening, kubernetes_kms, output, token};
+use cli::{
+    apply, certificate, commands, copy, exec, first_connection, hardening, kubernetes_kms, output, project, token,
+};
 use client::ConfigError;
 use std::process::ExitCode;
+
+/// The exit code of clap.
+const WRONG_ARGUMENTS: u8 = 2;
 
 fn parse() -> Result<Cli, clap::Error> {
     match args::command().try_get_matches() {
@@ -17,7 +22,7 @@ fn parse() -> Result<Cli, clap::Error> {
             ErrorKind::TooManyValues,
             "--version prints the program's version, and takes no value. To read a version of a value, use `get --at`\n",
         )),
-        matches => Cli::from_arg_matches(&matches?),
+        matches => Cli::from_arg_matches(&matches.map_err(args::with_tip)?),
     }
 }
 
@@ -73,6 +78,8 @@ pub fn main(commit: Option<&'static str>) -> ExitCode {
         Command::Apply(arguments) => apply::run(arguments),
         Command::Render(arguments) => run(commands::render(&arguments)),
         Command::Exec(arguments) => exec::run(&arguments),
+        Command::Setup(arguments) => run(commands::setup(&arguments)),
+        Command::Accept(arguments) => project::accept(&arguments).map(|()| ExitCode::SUCCESS),
         Command::Certificate(Certificate::Follow(arguments)) => certificate::follow(&arguments),
         Command::Import(arguments) => copy::import(&arguments),
         Command::Mirror(arguments) => copy::mirror(&arguments),
@@ -101,7 +108,7 @@ pub fn main(commit: Option<&'static str>) -> ExitCode {
     };
     outcome.unwrap_or_else(|cause| {
         output::complain(&describe(&cause));
-        ExitCode::FAILURE
+        if cause.is::<project::NoProject>() { WRONG_ARGUMENTS.into() } else { ExitCode::FAILURE }
     })
 }
 
@@ -113,7 +120,9 @@ fn describe(error: &anyhow::Error) -> String {
              `docker run -p` or `ssh -L`, and use http://localhost:PORT."
         );
     }
-    format!("{error:#}")
+
+    let message = format!("{error:#}");
+    [vec![message.as_str()], first_connection::remedies(&message)].concat().join("\n")
 }
 
 fn run(command: impl Future<Output = anyhow::Result<()>>) -> anyhow::Result<ExitCode> {

@@ -3,7 +3,7 @@
 use super::remote::Remote;
 use super::run::ACCOUNT_DEFAULT;
 use anyhow::{Context as _, Result, bail, ensure};
-use client::{Client, CredentialProvider, Settings};
+use client::{Builder, Client, CredentialProvider, Settings};
 use proto::sts::v1::GetCallerIdentityRequest;
 use provision::Account;
 use std::collections::{BTreeMap, BTreeSet};
@@ -13,6 +13,7 @@ use std::sync::Arc;
 #[derive(Clone)]
 pub(super) struct Access {
     pub(super) endpoint: String,
+    pub(super) fallback_endpoints: Vec<String>,
     pub(super) region: String,
     /// `None` for a development cluster. There, an account's number is an access key of its root user.
     pub(super) provider: Option<CredentialProvider>,
@@ -32,6 +33,7 @@ impl Access {
         let environment = &settings.environment;
         Ok(Self {
             endpoint: environment.cluster_endpoint().to_owned(),
+            fallback_endpoints: settings.fallback_endpoints.clone(),
             region: environment.cluster_region().to_owned(),
             provider: settings.provider(Some(environment.cluster_endpoint())),
             authorities: environment.authorities.clone(),
@@ -83,6 +85,7 @@ impl Access {
     /// Without credentials, the client signs as the root user of the account whose number is `name`.
     pub(super) fn client(&self, region: &str, name: &str) -> Result<Client> {
         let builder = Client::builder(region).endpoint(&self.endpoint);
+        let builder = self.fallback_endpoints.iter().fold(builder, Builder::endpoint);
         let builder = match &self.authorities {
             Some(pem) => builder.authorities(pem.as_slice()),
             None => builder,

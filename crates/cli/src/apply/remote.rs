@@ -1,6 +1,7 @@
 //! Makes the calls of `apply` over the network.
 
 use super::accounts::Access;
+use access::policy::{Mistake, PolicyKind};
 use client::Client;
 use client::tonic::{Code, Status, async_trait};
 use proto::{Encoded, ram, sns};
@@ -68,12 +69,33 @@ impl Api for Remote {
             UpdateResourceShareRequest update_resource_share,
         );
 
-        client.call(request.service, request.operation, &request.body).await
+        let response = client.call(request.service, request.operation, &request.body).await;
+        response.map_err(|error| with_mistake(error, request.operation, &request.body))
     }
 
     async fn pause(&self, duration: Duration) {
         tokio::time::sleep(duration).await;
     }
+}
+
+/// Words the rejection of a policy with the statement and the cause. AWS's text may be only "Syntax errors in policy."
+fn with_mistake(mut error: CallError, operation: &str, request: &Value) -> CallError {
+    let (member, kind) = match operation {
+        "CreateRole" => ("AssumeRolePolicyDocument", PolicyKind::Trust),
+        "UpdateAssumeRolePolicy" => ("PolicyDocument", PolicyKind::Trust),
+        "CreateKey" | "PutKeyPolicy" | "ReplicateKey" => ("Policy", PolicyKind::Key),
+        "PutResourcePolicy" => ("ResourcePolicy", PolicyKind::Resource),
+        _ => ("PolicyDocument", PolicyKind::Identity),
+    };
+    if let CallError::Refused { code, message } = &mut error
+        && code.starts_with("MalformedPolicyDocument")
+        && let Some(Mistake { statement, cause }) = request[member].as_str().and_then(|text| Mistake::find(kind, text))
+    {
+        // The request has the policy in one line. The caller adds the resource's line in the template.
+        let place = statement.map(|place| format!("statement {}: ", place.number)).unwrap_or_default();
+        *message = format!("{place}{cause}");
+    }
+    error
 }
 
 fn invalid(cause: proto::Unreadable) -> CallError {

@@ -71,7 +71,7 @@ async fn apply(arguments: &Apply, file: StackFile) -> Result<ExitCode> {
 pub async fn seed(file: &StackFile, endpoint: &str, region: &str, account: &str) -> Result<()> {
     let endpoint = endpoint.to_owned();
     let region = region.to_owned();
-    let access = Access { endpoint, region, provider: None, authorities: None };
+    let access = Access { endpoint, fallback_endpoints: Vec::new(), region, provider: None, authorities: None };
     let stack = &file.stack_in(&access, account).await?;
     let accounts = access.accounts(stack.accounts(), None)?;
     let known = Plan::new(stack, &accounts).await?.execute(note).await?;

@@ -30,14 +30,15 @@ pub struct Apply {
 /// The credentials and the endpoint of API calls. The defaults come from the variables and files of the AWS CLI.
 #[derive(Args, Clone)]
 pub struct Caller {
-    /// The URL of the cluster. The default is AWS_ENDPOINT_URL, then the profile's URL, then http://127.0.0.1:4566.
+    /// The URL of the cluster. The default is the service's variable, such as AWS_ENDPOINT_URL_SSM, then AWS_ENDPOINT_URL, then the URLs of
+    /// the project file or the profile, then http://127.0.0.1:4566.
     #[arg(long)]
     pub endpoint: Option<String>,
-    /// The Region. The default is AWS_REGION, then AWS_DEFAULT_REGION, then the profile's Region, then us-east-1.
+    /// The Region. The default is AWS_REGION, then AWS_DEFAULT_REGION, then that of the project file or the profile, then us-east-1.
     #[arg(long)]
     pub region: Option<String>,
     /// The profile with the credentials: an access key, a role, a web identity, single sign-on or credential_process. The default is
-    /// that of the AWS CLI. A development cluster needs none.
+    /// that of the AWS CLI, and inside a project that of `login`. A development cluster needs none.
     #[arg(long)]
     pub profile: Option<String>,
 }
@@ -74,13 +75,20 @@ pub enum Escape {
 
 #[derive(Args)]
 pub struct Exec {
-    /// A parameter path, such as /app. Can be repeated. If two paths set the same variable, the later path wins.
-    #[arg(long, required_unless_present = "secret")]
+    /// A parameter path, such as /app. Can be repeated. If two paths set the same variable, the later path wins. Without
+    /// --path and --secret, the values are those of the project file.
+    #[arg(long)]
     pub path: Vec<String>,
     /// A secret. The members of a JSON object become variables, and another value becomes one variable: db/password is DB_PASSWORD. Can
     /// be repeated. Secrets override paths.
     #[arg(long)]
     pub secret: Vec<String>,
+    /// The environment of the project file. The default is its default_environment.
+    #[arg(long, value_name = "NAME", conflicts_with_all = ["path", "secret"])]
+    pub env: Option<String>,
+    /// In a job of GitHub Actions, hides each line of each value in the log.
+    #[arg(long)]
+    pub mask: bool,
     /// Fails if a path has no parameters below it, or a secret is an empty or broken JSON object. The default is a warning.
     #[arg(long)]
     pub require: bool,

@@ -3,7 +3,7 @@
 use super::{Caller, Shown};
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, Subcommand, ValueEnum};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use transfer::file::env::Dialect;
 
 #[derive(Subcommand)]
@@ -12,32 +12,25 @@ pub enum Bulk {
     ///
     /// The whole file is validated before the first write. Names keep their case, and nested names are joined by slashes.
     /// A JSON file for one secret stays nested. A name goes to the existing one that is the same variable: DB_HOST to db/host.
-    ///
-    /// Example: `lockstep parameter import /prod/shop .env`, then `lockstep exec --path /prod/shop -- ./server`
-    ///
-    /// Example: `lockstep secret import prod/shop .env`, then `lockstep exec --secret prod/shop -- ./server`
     Import(ImportValues),
     /// Prints values in plaintext, as a file that `import` reads.
-    ///
-    /// Example: `lockstep parameter export /prod/shop --format env --out shop.env`
     Export(ExportValues),
     /// Lists the differences between two paths. Values are hidden by default.
-    ///
-    /// Example: `lockstep parameter compare /staging/shop /prod/shop`
     Compare(CompareValues),
     /// Copies current values to another path, with their types and tiers. Deletes nothing without --prune.
-    ///
-    /// Example: `lockstep parameter copy /staging/shop /prod/shop --overwrite --dry-run`
     Copy(CopyValues),
 }
 
 #[derive(Args)]
 pub struct ImportValues {
     /// For parameters, a path such as /prod/shop. For secrets, prod/shop is one JSON secret with a member for each setting, and
-    /// prod/shop/ is one secret for each.
+    /// prod/shop/ is one secret for each. In a project, leave it out and give only the file.
     pub path: String,
     /// The file, or - for standard input. Its content determines the format.
-    pub file: PathBuf,
+    pub file: Option<PathBuf>,
+    /// The environment of the project file, in place of PATH. The default is its default_environment.
+    #[arg(long, value_name = "NAME", conflicts_with = "file")]
+    pub env: Option<String>,
     /// Reads a .env file as this program does: a shell, npm's dotenv, python-dotenv, Docker Compose or chamber. With `bare`, quotes
     /// are part of a value. Without it, nothing is expanded, and a warning names the lines that they read differently.
     #[arg(long, value_parser = dialect())]
@@ -51,11 +44,24 @@ pub struct ImportValues {
     pub shown: Shown,
 }
 
+impl ImportValues {
+    /// Returns PATH and FILE. A single argument is the file. With clap's `allow_missing_positional`, no option could stand between the two.
+    pub(crate) fn path_and_file(&self) -> (Option<&str>, &Path) {
+        match &self.file {
+            Some(file) => (Some(&self.path), file),
+            None => (None, Path::new(&self.path)),
+        }
+    }
+}
+
 #[derive(Args)]
 pub struct ExportValues {
     /// For parameters, a path such as /prod/shop. For secrets, prod/shop is the members of one JSON secret, and prod/shop/ is all
-    /// secrets with this prefix.
-    pub path: String,
+    /// secrets with this prefix. The default is that of the project file.
+    pub path: Option<String>,
+    /// The environment of the project file, in place of PATH. The default is its default_environment.
+    #[arg(long, value_name = "NAME", conflicts_with = "path")]
+    pub env: Option<String>,
     /// The format of the file.
     #[arg(short = 'o', long, alias = "output", value_enum, default_value = "env")]
     pub format: ExportFormat,

@@ -16,7 +16,8 @@ pub struct SignedIn {
 pub struct Login {
     #[command(flatten)]
     pub signed_in: SignedIn,
-    /// The URL of the cluster. The default is that of the profile's last sign-in, then AWS_ENDPOINT_URL, then http://127.0.0.1:4566.
+    /// The URL of the cluster. The default is that of the profile's last sign-in, then AWS_ENDPOINT_URL, then that of the project
+    /// file, then http://127.0.0.1:4566.
     #[arg(long)]
     pub endpoint: Option<String>,
     /// A file with the cluster's CA certificates. The default is that of the last sign-in, then AWS_CA_BUNDLE.

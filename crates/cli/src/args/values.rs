@@ -21,14 +21,10 @@ pub enum SecretCommand {
     /// Destroys one version for good, for example after a leak.
     ///
     /// Store a new value first, and find the id of the leaked version with `history`. Earlier backups still hold it.
-    ///
-    /// Example: lockstep secret destroy db 0b5c7e1a-6f0d-4c58-9a3e-2d41f8b7c690
     Destroy(Destroy),
     /// Runs the secret's rotation function, and waits until the new version is current.
     ///
     /// The previous password can stay valid. After a leak, use --invalidate.
-    ///
-    /// Example: lockstep secret rotate db --invalidate
     Rotate(RotateSecret),
 }
 
@@ -47,8 +43,6 @@ pub enum Values<P: StoreOptions> {
     /// Stores a new version, and creates the name if it is new. Without a value, asks for it.
     ///
     /// At the prompt, Enter ends a single line. Ctrl-D ends several lines, such as a pasted PEM file.
-    ///
-    /// Example: lockstep secret put db --field password
     Put {
         #[command(flatten)]
         put: Put,
@@ -96,8 +90,6 @@ pub enum Values<P: StoreOptions> {
     /// Makes an earlier value the current one. A second rollback undoes the first.
     ///
     /// A secret's label AWSCURRENT moves to that version. A parameter gets a new version with that value.
-    ///
-    /// Example: lockstep secret rollback db
     Rollback {
         #[command(flatten)]
         rollback: Rollback,

@@ -34,7 +34,7 @@ struct Side<'a> {
 }
 
 pub async fn run(kind: Kind, arguments: &CompareValues) -> Result<()> {
-    let servers = open::servers(&arguments.paths, &arguments.shown.caller)?;
+    let servers = open::servers(kind, &arguments.paths, &arguments.shown.caller)?;
     let [from, to] = open::pair(kind, &arguments.paths, &servers)?;
     let keep = if arguments.show_values { Keep::Value } else { Keep::Digest };
     let reading = progress::count("Reading");

@@ -10,7 +10,7 @@ use transfer::place::Place;
 use transfer::update::{self, Job, Options, Selection};
 
 pub async fn run(kind: Kind, arguments: &CopyValues) -> Result<()> {
-    let servers = open::servers(&arguments.paths, &arguments.shown.caller)?;
+    let servers = open::servers(kind, &arguments.paths, &arguments.shown.caller)?;
     let [from, mut to] = open::pair(kind, &arguments.paths, &servers)?;
     to.has_exact_names = arguments.options.exact_names;
     let selection = Selection { only: arguments.only.iter().cloned().collect(), with_guards: arguments.with_guards };

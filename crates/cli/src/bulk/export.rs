@@ -1,5 +1,6 @@
 //! `export`: writes the values of a place as a file that `import` reads.
 
+use super::open;
 use crate::args::{ExportFormat, ExportValues};
 use crate::server::Server;
 use crate::values::Kind;
@@ -18,8 +19,9 @@ pub async fn run(kind: Kind, arguments: &ExportValues) -> Result<()> {
         ExportFormat::Yaml => Format::Yaml,
     };
 
-    let server = Server::Cluster(arguments.caller.client()?);
-    let place = Place::new(kind.into(), &arguments.path, &server)?;
+    let path = open::path(kind, arguments.path.as_deref(), arguments.env.as_deref(), "PATH")?;
+    let server = Server::Cluster(arguments.caller.client_for(&[kind.into()])?);
+    let place = Place::new(kind.into(), &path, &server)?;
     let reading = progress::count("Reading");
     let contents = place.read_source(Keep::Value, &|count| reading.inc(count as u64)).await?;
     drop(reading);

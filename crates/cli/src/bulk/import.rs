@@ -1,7 +1,7 @@
 //! `import`: stores the settings of a file.
 
 use super::prune::{self, Confirmation};
-use super::report;
+use super::{open, report};
 use crate::args::ImportValues;
 use crate::server::Server;
 use crate::values::Kind;
@@ -18,10 +18,12 @@ pub async fn run(kind: Kind, arguments: &ImportValues) -> Result<()> {
     let options = Options { new_type, ..report::options(&arguments.options) };
     options.check(kind.into())?;
 
-    let server = Server::Cluster(arguments.shown.caller.client()?);
-    let mut place = Place::new(kind.into(), &arguments.path, &server)?;
+    let (path, file) = arguments.path_and_file();
+    let path = open::path(kind, path, arguments.env.as_deref(), "PATH and FILE")?;
+    let server = Server::Cluster(arguments.shown.caller.client_for(&[kind.into()])?);
+    let mut place = Place::new(kind.into(), &path, &server)?;
     place.has_exact_names = arguments.options.exact_names;
-    let file_name = files::name(&arguments.file).display().to_string();
+    let file_name = files::name(file).display().to_string();
     let mut inputs = Vec::new();
     for Setting { line, name, value, value_type } in read_settings(place.layout, arguments, &file_name)? {
         inputs.push(Input { name, value, value_type, origin: format!("{file_name}: line {line}") });
@@ -47,7 +49,8 @@ async fn plan<'a>(place: &Place<'a>, inputs: &[Input], options: &Options) -> Res
 }
 
 fn read_settings(layout: Layout, arguments: &ImportValues, file_name: &str) -> Result<Vec<Setting>> {
-    let bytes = files::read(&arguments.file, FILE_BYTES_MAX)?;
+    let (path, file) = arguments.path_and_file();
+    let bytes = files::read(file, FILE_BYTES_MAX)?;
     let text = textfile::decode(&bytes).with_context(|| file_name.to_owned())?;
     let cause = match file::parse(&text, layout, arguments.dialect) {
         Ok(settings) => {
@@ -61,7 +64,8 @@ fn read_settings(layout: Layout, arguments: &ImportValues, file_name: &str) -> R
 
     if cause.is::<EncryptedBySops>() {
         let noun = if layout == Layout::Parameters { "parameter" } else { "secret" };
-        bail!("{file_name}: {cause}. Use a pipe: sops -d FILE | lockstep {noun} import {} -", arguments.path)
+        let path = path.unwrap_or("PATH");
+        bail!("{file_name}: {cause}. Use a pipe: sops -d FILE | lockstep {noun} import {path} -")
     }
     let readers = if arguments.dialect.is_none() { file::readers(&text, layout, SETTINGS_MAX) } else { Vec::new() };
     if !readers.is_empty() {
@@ -76,7 +80,7 @@ fn read_settings(layout: Layout, arguments: &ImportValues, file_name: &str) -> R
 fn warn_of_dialects(text: &str, file_name: &str) {
     let warnings = file::warnings(text);
     for warning in &warnings {
-        output::note(&format!("warning: {file_name}: {warning}"));
+        output::warn(&format!("{file_name}: {warning}"));
     }
     if !warnings.is_empty() {
         output::note(

@@ -1,16 +1,40 @@
 //! Turns the paths and profiles of the command line into places.
 
 use crate::args::{Caller, PathPair};
+use crate::output;
+use crate::project::Project;
 use crate::server::Server;
 use crate::values::Kind;
-use anyhow::{Context as _, Result};
+use anyhow::{Context as _, Result, bail};
 use client::{Client, Settings};
 use transfer::place::Place;
 
+/// Returns the path of the command line, or else the only one of the project's environment. `arguments` are those that the
+/// command needs without a project.
+pub fn path(kind: Kind, path: Option<&str>, environment: Option<&str>, arguments: &'static str) -> Result<String> {
+    if let Some(path) = path {
+        return Ok(path.to_owned());
+    }
+
+    let (name, environment) = Project::required(arguments)?.environment(environment)?;
+    let (noun, paths) = match kind {
+        Kind::Parameter => ("paths", &environment.paths),
+        Kind::Secret => ("secrets", &environment.secrets),
+    };
+    match paths.as_slice() {
+        [] => bail!("the environment {name} has no {noun}"),
+        [path] => {
+            output::note(&format!("The environment {name} is {path}."));
+            Ok(path.clone())
+        }
+        _ => bail!("the environment {name} has several {noun}, so name one: {}", paths.join(", ")),
+    }
+}
+
 /// Returns the servers of the source and the destination.
-pub fn servers(paths: &PathPair, caller: &Caller) -> Result<[Server; 2]> {
-    let from = client_of(paths.from_profile.as_deref(), caller)?;
-    let to = client_of(paths.to_profile.as_deref(), caller)?;
+pub fn servers(kind: Kind, paths: &PathPair, caller: &Caller) -> Result<[Server; 2]> {
+    let from = client_of(kind, paths.from_profile.as_deref(), caller)?;
+    let to = client_of(kind, paths.to_profile.as_deref(), caller)?;
     Ok([from, to].map(Server::Cluster))
 }
 
@@ -23,9 +47,9 @@ pub fn pair<'a>(kind: Kind, paths: &PathPair, [from, to]: &'a [Server; 2]) -> Re
 }
 
 /// The profile has priority over variables. Otherwise AWS_ENDPOINT_URL would send both sides to one cluster.
-fn client_of(profile: Option<&str>, caller: &Caller) -> Result<Client> {
-    let Some(profile) = profile else { return caller.client() };
-    let defaults = caller.settings()?.environment;
+fn client_of(kind: Kind, profile: Option<&str>, caller: &Caller) -> Result<Client> {
+    let Some(profile) = profile else { return caller.client_for(&[kind.into()]) };
+    let defaults = caller.settings_for(&[kind.into()])?.environment;
     let mut settings = Settings::of_profile(profile)?;
 
     let own = &mut settings.environment;

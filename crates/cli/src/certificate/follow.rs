@@ -4,6 +4,7 @@
 
 use super::files::{Bundle, Files};
 use crate::args::FollowCertificate;
+use crate::endpoints::Service;
 use crate::follow::{is_throttled, jittered};
 use crate::output::{complain, note};
 use anyhow::{Context as _, Result, bail, ensure};
@@ -43,7 +44,7 @@ pub fn run(arguments: &FollowCertificate) -> Result<ExitCode> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     runtime.block_on(async {
         let files = Files::open(&arguments.out).with_context(|| arguments.out.display().to_string())?;
-        let follower = Follower { client: arguments.caller.client()?, files, arguments };
+        let follower = Follower { client: arguments.caller.client_for(&[Service::Acm])?, files, arguments };
         if arguments.once { follower.update_once().await } else { follower.follow().await }
     })?;
     Ok(ExitCode::SUCCESS)

@@ -3,7 +3,8 @@
 use super::jittered;
 use crate::output;
 use anyhow::{Result, anyhow};
-use client::{Client, FailureKind, SecretWatch, Watch};
+use client::{Client, FailureKind, Referenced, SecretWatch, Watch};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::Notify;
@@ -101,11 +102,31 @@ impl Source {
 pub struct Changes(Arc<Notify>);
 
 impl Changes {
-    /// Opens the streams. Read the values afterwards, so that no change is missed.
+    /// Watches `paths`, the referenced secrets, and the parent path of each referenced parameter. Parameters that are named by ARN,
+    /// and AWS's public ones, are only read periodically. Read the values afterwards, so that no change is missed.
     ///
     /// # Errors
     /// If the caller may not watch one of them, or no node responds.
-    pub async fn watch(client: &Client, paths: &[String], secrets: &[String]) -> Result<Self> {
+    pub async fn watch(client: &Client, paths: &[String], referenced: Referenced) -> Result<Self> {
+        let Referenced { parameters, mut secrets } = referenced;
+        let mut parents = BTreeSet::new();
+        for name in parameters.iter().filter(|name| !name.starts_with("arn:")) {
+            // Drop the selector of a version or label.
+            let name = name.split(':').next().unwrap_or_default();
+            if let Some(secret) = name.strip_prefix("/aws/reference/secretsmanager/") {
+                secrets.insert(secret.to_owned());
+            } else if !name.starts_with("/aws/") {
+                let parent = name.rsplit_once('/').map_or("", |(path, _)| path.trim_start_matches('/'));
+                parents.insert(format!("/{parent}"));
+            }
+        }
+
+        let changes = Self::open(client, paths, &Vec::from_iter(secrets)).await?;
+        changes.watch_or_poll(client, &Vec::from_iter(parents)).await?;
+        Ok(changes)
+    }
+
+    async fn open(client: &Client, paths: &[String], secrets: &[String]) -> Result<Self> {
         let secrets = secrets.chunks(SECRETS_MAX).map(|ids| Source::Secrets(ids.to_vec()));
         let changed = Arc::new(Notify::new());
         for source in paths.iter().cloned().map(Source::Path).chain(secrets) {
@@ -119,7 +140,7 @@ impl Changes {
     ///
     /// # Errors
     /// If a path is invalid, or no node responds.
-    pub async fn watch_or_poll(&self, client: &Client, paths: &[String]) -> Result<()> {
+    async fn watch_or_poll(&self, client: &Client, paths: &[String]) -> Result<()> {
         let mut denied = Vec::new();
         for path in paths {
             let source = Source::Path(path.clone());

@@ -2,6 +2,7 @@
 
 use super::message::{self, Context, Reader, WrappedKey};
 use crate::args::Stream;
+use crate::endpoints::Service;
 use crate::files::{self, Replacement};
 use anyhow::{Context as _, Result, anyhow, ensure};
 use api::required;
@@ -32,7 +33,7 @@ pub(super) async fn encrypt(key: &str, stream: &Stream) -> Result<()> {
         encryption_context: context.clone(),
         ..Default::default()
     };
-    let response = api::call(&stream.caller.client()?, &request).await?;
+    let response = api::call(&stream.caller.client_for(&[Service::Kms])?, &request).await?;
     let ciphertext = required(response.ciphertext_blob, "CiphertextBlob")?.into();
     let wrapped = WrappedKey { arn: required(response.key_id, "KeyId")?, ciphertext };
     let data_key = required(response.plaintext, "Plaintext")?;
@@ -47,7 +48,7 @@ pub(super) async fn decrypt(key: Option<String>, stream: &Stream) -> Result<()> 
         reader.require(name, value)?;
     }
 
-    let data_key = decrypt_data_key(&stream.caller.client()?, key, &reader).await?;
+    let data_key = decrypt_data_key(&stream.caller.client_for(&[Service::Kms])?, key, &reader).await?;
     write(stream, |out| reader.decrypt(&data_key, out).with_context(name))
 }
 

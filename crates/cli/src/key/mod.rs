@@ -5,6 +5,7 @@ mod message;
 mod signature;
 
 use crate::args::{Key, Shown};
+use crate::endpoints::Service;
 use crate::output::{self, Output};
 use anyhow::{Context as _, Result, bail};
 use api::{Api as _, CallError, Request};
@@ -41,7 +42,7 @@ pub(crate) fn id(name: &str) -> String {
 }
 
 async fn list(shown: &Shown) -> Result<()> {
-    let client = shown.caller.client()?;
+    let client = shown.caller.client_for(&[Service::Kms])?;
     let request = kms::ListAliasesRequest { limit: Some(100), ..Default::default() };
     let mut aliases: BTreeMap<Option<String>, Vec<Value>> = BTreeMap::new();
     for alias in api::pages(&client, request).all(|page| page.aliases).await? {
@@ -58,7 +59,7 @@ async fn list(shown: &Shown) -> Result<()> {
 }
 
 async fn create(name: &str, spec: &str, description: Option<String>, shown: &Shown) -> Result<()> {
-    let client = shown.caller.client()?;
+    let client = shown.caller.client_for(&[Service::Kms])?;
     let alias = format!("alias/{}", name.trim_start_matches("alias/"));
     check_free(&client, &alias).await?;
 

@@ -2,6 +2,7 @@
 
 use super::{call_with, describe};
 use crate::args::Signed;
+use crate::endpoints::Service;
 use crate::{files, output};
 use anyhow::{Context as _, Result, bail};
 use aws_lc_rs::digest;
@@ -18,7 +19,7 @@ const MESSAGE_BYTES_MAX: usize = 4_096;
 const SIGNATURE_BYTES_MAX: usize = 16_384;
 
 pub(super) async fn sign(key: &str, signed: &Signed) -> Result<()> {
-    let client = signed.caller.client()?;
+    let client = signed.caller.client_for(&[Service::Kms])?;
     let algorithm = algorithm(&client, key, signed).await?;
     let response = call_with(&client, &request(key, signed, &algorithm)?, "SigningAlgorithm", &algorithm).await?;
     let signature = response.signature.context("the response has no signature")?;
@@ -26,7 +27,7 @@ pub(super) async fn sign(key: &str, signed: &Signed) -> Result<()> {
 }
 
 pub(super) async fn verify(key: &str, signed: &Signed, signature: &Path) -> Result<()> {
-    let client = signed.caller.client()?;
+    let client = signed.caller.client_for(&[Service::Kms])?;
 
     // The file has the signature in base64, as `sign` prints it, or else in raw bytes.
     let bytes = files::read(signature, SIGNATURE_BYTES_MAX)?;

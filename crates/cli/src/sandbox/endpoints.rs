@@ -18,11 +18,13 @@ pub struct Endpoint {
 impl Sandboxed {
     /// Returns a client with its own connection for each endpoint.
     pub(crate) fn endpoints(&self) -> Result<Vec<Endpoint>> {
-        ensure!(self.endpoint.len() <= ENDPOINTS_MAX, "at most {ENDPOINTS_MAX} endpoints are allowed");
         let mut urls = self.endpoint.clone();
         if urls.is_empty() {
-            urls.push(self.settings()?.environment.cluster_endpoint().to_owned());
+            let settings = self.settings()?;
+            urls.push(settings.environment.cluster_endpoint().to_owned());
+            urls.extend(settings.fallback_endpoints);
         }
+        ensure!(urls.len() <= ENDPOINTS_MAX, "at most {ENDPOINTS_MAX} endpoints are allowed");
 
         // The client would ignore a password, but the results name each URL, and people pass them on.
         let has_user = urls.iter().any(|url| authority(url).contains('@'));

@@ -1,12 +1,16 @@
-//! The sign-in of a profile, in `~/.aws/lockstep/cache`. The file names its cluster, so that no variable sends the token elsewhere.
+//! The sign-in of a profile, in `~/.aws/lockstep/cache`. The file names its cluster, so that no variable of AWS sends the token elsewhere.
+//! Only a project that lists this cluster's endpoint can add further ones.
 
 use super::support::{self, response};
-use crate::files;
+use crate::project::Project;
+use crate::{endpoints, files};
 use anyhow::{Context as _, Result, anyhow};
-use client::Client;
+use client::{Builder, Client};
 use proto::sign_in::v1::{AssumeRoleWithSignInRequest, AssumeRoleWithSignInResponse, EndSignInRequest};
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
+
+const PROFILE_DEFAULT: &str = "lockstep";
 
 /// Where a person signs in. It stays after a sign-out, for the next sign-in.
 #[derive(Clone, Serialize, Deserialize)]
@@ -37,6 +41,10 @@ impl Cluster {
     pub(super) fn client(&self) -> Result<Client> {
         let builder = Client::builder(self.region.as_deref().unwrap_or("us-east-1"));
         let mut builder = builder.endpoint(&self.endpoint).credentials("SIGNIN", "unused");
+        // An SDK can run `credentials` in any directory, so a project that cannot be read stops no sign-in.
+        if let Ok(Some(project)) = Project::optional() {
+            builder = project.file.fallbacks_of(&self.endpoint).into_iter().fold(builder, Builder::endpoint);
+        }
         if let Some(path) = &self.ca_bundle {
             if self.endpoint.starts_with("https:") {
                 // Validate the file here, because the builder's error does not name it.
@@ -86,14 +94,63 @@ impl Cache {
 }
 
 impl crate::args::SignedIn {
-    /// The name of the profile: the option, else `AWS_PROFILE` if that was used for a sign-in, else `lockstep`.
+    /// The name of the profile: the option, else `AWS_PROFILE` if that was used for a sign-in, else that of the project's
+    /// cluster, else `lockstep`.
     pub fn name(&self) -> String {
         let has_cache = |name: &String| !name.contains('/') && path(name).is_ok_and(|path| path.exists());
         let current = || support::variable("AWS_PROFILE").filter(has_cache);
-        self.profile.clone().or_else(current).unwrap_or_else(|| "lockstep".to_owned())
+        let of_project = || profile_at(&Project::optional().ok()??.file.endpoints);
+        self.profile.clone().or_else(current).or_else(of_project).unwrap_or_else(|| PROFILE_DEFAULT.to_owned())
     }
 }
 
+/// Returns the default profile of `login`, if it has a sign-in.
+pub(crate) fn default_profile() -> Option<String> {
+    endpoint_of(PROFILE_DEFAULT).map(|_| PROFILE_DEFAULT.to_owned())
+}
+
+/// Returns a profile that has a sign-in at one of these endpoints. Of several, only the default one is chosen, because they can have
+/// different roles.
+pub(crate) fn profile_at(endpoints: &[String]) -> Option<String> {
+    let is_at_endpoint = |profile: &String| {
+        endpoint_of(profile).is_some_and(|own| endpoints.iter().any(|endpoint| endpoints::is_same(endpoint, &own)))
+    };
+    let names = directory().ok()?.read_dir().ok()?.filter_map(|entry| entry.ok()?.file_name().into_string().ok());
+    let profiles = names.filter_map(|name| name.strip_suffix(".json").map(str::to_owned));
+
+    let mut profiles: Vec<String> = profiles.filter(is_at_endpoint).collect();
+    if profiles.len() > 1 {
+        profiles.retain(|profile| profile == PROFILE_DEFAULT);
+    }
+    profiles.pop()
+}
+
+/// As [`profile_at`], but a project can list no endpoint, or the nodes of a cluster whose sign-in went through a load balancer. A development cluster
+/// has no TLS, and needs no sign-in.
+pub(crate) fn profile_of_project(endpoints: &[String]) -> Option<String> {
+    let is_development = endpoints.iter().any(|endpoint| endpoint.starts_with("http:"));
+    profile_at(endpoints).or_else(|| default_profile().filter(|_| !is_development))
+}
+
+/// Saves a project's CA certificates for a profile, because the AWS CLI needs them in a file.
+pub(super) fn save_ca(profile: &str, pem: &str) -> Result<PathBuf> {
+    // An earlier sign-in keeps its own file, also if this one fails.
+    let path = directory()?.join(format!("{profile}-{}.pem", &outbound::sha256_hex(pem.as_bytes())[..16]));
+    files::create_parent(&path)?;
+    files::replace(&path, pem.as_bytes())?;
+    Ok(path)
+}
+
+/// Returns the endpoint of a profile's sign-in. `None` after a sign-out.
+fn endpoint_of(profile: &str) -> Option<String> {
+    let cache = Cache::read(profile).ok()??;
+    cache.sign_in.map(|_| cache.cluster.endpoint)
+}
+
 fn path(profile: &str) -> Result<PathBuf> {
-    Ok(support::home()?.join(format!(".aws/lockstep/cache/{profile}.json")))
+    Ok(directory()?.join(format!("{profile}.json")))
+}
+
+fn directory() -> Result<PathBuf> {
+    Ok(support::home()?.join(".aws/lockstep/cache"))
 }

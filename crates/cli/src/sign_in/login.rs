@@ -1,9 +1,10 @@
 //! `lockstep login`: leads a person through the provider's pages, and keeps the sign-in for a profile.
 
-use super::cache::{Cache, Cluster, SignIn};
+use super::cache::{self, Cache, Cluster, SignIn};
 use super::support::{self, printable, response};
 use super::{aws_config, browser};
-use crate::{args, output};
+use crate::project::Project;
+use crate::{args, endpoints, output};
 use anyhow::{Context as _, Result, anyhow, bail, ensure};
 use client::Client;
 use proto::sign_in::v1::{FinishSignInRequest, FinishSignInResponse, ListSignInProvidersRequest, StartSignInRequest};
@@ -26,7 +27,7 @@ const PAGE_TIME: Duration = Duration::from_millis(200);
 pub async fn login(arguments: args::Login) -> Result<()> {
     let profile = &arguments.signed_in.name();
     aws_config::check(profile)?;
-    let mut cluster = cluster(&arguments, Cache::read(profile).ok().flatten().map(|cache| cache.cluster))?;
+    let mut cluster = cluster(&arguments, profile, Cache::read(profile).ok().flatten().map(|cache| cache.cluster))?;
     let client = cluster.client()?;
 
     let request = ListSignInProvidersRequest { account: cluster.account.clone() };
@@ -66,32 +67,55 @@ pub async fn login(arguments: args::Login) -> Result<()> {
     let person = sign_in.person.clone();
     let role = printable(&sign_in.role_arn);
     let end = support::time(sign_in.expires_at);
+    let endpoint = cluster.endpoint.clone();
     let path = aws_config::write(profile, &cluster)?;
     Cache { cluster, sign_in: Some(sign_in) }.write(profile)?;
 
-    output::note(&format!("Signed in as {person} with the role {role}, until {end}."));
-    output::note(&format!("The profile is in {}. To use it:\n  export AWS_PROFILE={profile}", path.display()));
+    output::note(&format!("Signed in as {person} with the role {role} at {endpoint}, until {end}."));
+    output::note(&format!(
+        "The profile is in {}. Commands in a project use it. For all others:\n  export AWS_PROFILE={profile}",
+        path.display()
+    ));
     if support::variable("AWS_ACCESS_KEY_ID").is_some() {
         output::note("  unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_SESSION_TOKEN");
     }
     Ok(())
 }
 
-/// The options, completed by the last sign-in at the same cluster.
-fn cluster(arguments: &args::Login, last: Option<Cluster>) -> Result<Cluster> {
+/// The options, completed by the last sign-in at the same cluster, the variables and the project.
+fn cluster(arguments: &args::Login, profile: &str, last: Option<Cluster>) -> Result<Cluster> {
+    let project = Project::optional()?.map(|project| &project.file).filter(|file| !file.endpoints.is_empty());
+    // Programs use the profile outside of the project too, so only --endpoint moves it to another cluster.
     let last = last.filter(|last| arguments.endpoint.as_ref().is_none_or(|endpoint| *endpoint == last.endpoint));
     let last = last.unwrap_or_else(|| {
-        let endpoint = arguments.endpoint.clone().or_else(|| support::variable("AWS_ENDPOINT_URL"));
+        let endpoint = arguments.endpoint.clone().or_else(|| support::variable(endpoints::GENERAL_VARIABLE));
+        let endpoint = endpoint.or(project.map(|file| file.endpoints[0].clone()));
+        let endpoint = endpoint.or_else(|| endpoints::of_some(&endpoints::Service::MAIN, support::variable));
         let endpoint = endpoint.unwrap_or_else(|| client::Environment::default().cluster_endpoint().to_owned());
         Cluster { endpoint, ca_bundle: None, region: None, account: None }
     });
 
     let ca_bundle = arguments.ca_bundle.clone().or(last.ca_bundle);
     let ca_bundle = ca_bundle.or_else(|| support::variable("AWS_CA_BUNDLE").map(PathBuf::from));
+
+    if arguments.endpoint.is_none() && project.is_some_and(|file| !file.has_endpoint(&last.endpoint)) {
+        output::warn(&format!(
+            "the project does not list {}. If it is another cluster, sign in there with a new --profile",
+            last.endpoint
+        ));
+    }
+    let project = project.filter(|file| file.has_endpoint(&last.endpoint));
+    let ca_bundle = match project.and_then(|file| file.ca.as_deref()) {
+        // The project's CA replaces that of the last sign-in, which may have expired.
+        Some(pem) if arguments.ca_bundle.is_none() && support::variable("AWS_CA_BUNDLE").is_none() => {
+            Some(cache::save_ca(profile, pem)?)
+        }
+        _ => ca_bundle,
+    };
     Ok(Cluster {
         endpoint: last.endpoint,
         ca_bundle: ca_bundle.map(std::path::absolute).transpose()?,
-        region: arguments.region.clone().or(last.region),
+        region: arguments.region.clone().or(last.region).or(project.and_then(|file| file.region.clone())),
         account: arguments.account.clone().or(last.account),
     })
 }

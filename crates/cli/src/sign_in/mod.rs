@@ -9,5 +9,7 @@ mod session;
 mod support;
 
 pub use admin::{sessions, sso};
+pub(crate) use cache::{default_profile, profile_at, profile_of_project};
 pub use login::login;
 pub use session::{credentials, logout, whoami};
+pub(crate) use support::variable;

@@ -58,7 +58,7 @@ pub async fn logout(profile: &str) -> Result<()> {
 pub async fn whoami(arguments: args::Whoami) -> Result<()> {
     let identity = response(arguments.caller.client()?.sts().get_caller_identity(GetCallerIdentityRequest {}).await)?;
 
-    let profile = arguments.caller.profile.clone().or_else(|| support::variable("AWS_PROFILE"));
+    let profile = arguments.caller.profile_name()?;
     let sign_in = Cache::read(profile.as_deref().unwrap_or("default")).ok().flatten().and_then(|cache| cache.sign_in);
     // An access key in the environment overrides the profile. So show the sign-in only if it is the caller's.
     let sign_in = sign_in.filter(|sign_in| identity.arn().ends_with(&format!("/{}", sign_in.person)));

@@ -33,7 +33,7 @@ pub(super) fn time(seconds: i64) -> String {
 }
 
 /// Reads an environment variable. An empty one counts as unset.
-pub(super) fn variable(name: &str) -> Option<String> {
+pub(crate) fn variable(name: &str) -> Option<String> {
     std::env::var(name).ok().filter(|value| !value.is_empty())
 }
 

@@ -18,7 +18,8 @@ const RETRY_INTERVAL_MAX: Duration = Duration::from_secs(5);
 pub(super) async fn run(caller: &Caller, lifetime: Duration, out: &Path) -> Result<()> {
     ensure!(!files::is_stream(out)?, "with --follow, --out must be a regular file");
     let needs_source = caller.settings()?.provider(None).is_some();
-    let token_file = TokenFile { file: KeptFile::new(out), caller, lifetime, needs_source };
+    let profile = caller.profile_name()?;
+    let token_file = TokenFile { file: KeptFile::new(out), caller, lifetime, needs_source, profile };
 
     tokio::select! {
         // The signal handlers are installed before the file appears.
@@ -35,6 +36,8 @@ struct TokenFile<'a> {
     lifetime: Duration,
     /// True if there were credentials at the start. The development key must never take their place.
     needs_source: bool,
+    /// The profile at the start. In a project, another one would take its place after a sign-out.
+    profile: Option<String>,
 }
 
 impl TokenFile<'_> {
@@ -51,6 +54,7 @@ impl TokenFile<'_> {
 
     /// Loads the credentials again, and writes their token. Returns the time until the next renewal.
     async fn renew(&self) -> Result<Duration> {
+        ensure!(self.caller.profile_name()? == self.profile, "the sign-in of the project has changed");
         let settings = self.caller.settings()?;
         ensure!(!self.needs_source || settings.provider(None).is_some(), "the credentials are missing");
         let client = settings.client().provider(settings.cluster_provider()?).build()?;

@@ -3,6 +3,7 @@
 use super::outcome::Outcome;
 use super::store::{Kind, Store, time};
 use crate::args::{ChangeOptions, Destroy};
+use crate::endpoints::Service;
 use crate::output;
 use anyhow::{Context as _, Result, bail, ensure};
 use client::Client;
@@ -40,7 +41,7 @@ pub(super) async fn delete(store: &Store, name: &str, yes: bool, options: &Chang
 /// # Errors
 /// If the call fails.
 pub async fn restore_secret(name: &str, options: &ChangeOptions) -> Result<()> {
-    let client = options.shown.caller.client()?;
+    let client = options.shown.caller.client_for(&[Service::SecretsManager])?;
     let secret_id = Some(name.to_owned());
     let outcome = match options.dry_run {
         true => api::call(&client, &DescribeSecretRequest { secret_id }).await.map(drop),
@@ -58,7 +59,7 @@ pub async fn restore_secret(name: &str, options: &ChangeOptions) -> Result<()> {
 /// If the user does not confirm, or the call fails.
 pub async fn destroy_secret_version(arguments: &Destroy) -> Result<()> {
     let Destroy { name, version_id, yes, options } = arguments;
-    let client = options.shown.caller.client()?;
+    let client = options.shown.caller.client_for(&[Service::SecretsManager])?;
     if !*yes && !options.dry_run {
         // Ask only about what the server would do.
         call_destroy(&client, arguments, true).await?;

@@ -37,7 +37,7 @@ const VALUE_BYTES_MAX: usize = 65_536;
 /// # Errors
 /// If a call fails, or an input is invalid.
 pub async fn run<P: StoreOptions>(kind: Kind, command: Values<P>, parameter: fn(P) -> PutParameter) -> Result<()> {
-    let store = |caller: &Caller| caller.client().map(|client| Store { kind, client });
+    let store = |caller: &Caller| caller.client_for(&[kind.into()]).map(|client| Store { kind, client });
     match command {
         Values::Get(arguments) => get(&store(&arguments.shown.caller)?, &arguments).await,
         Values::Put { put: arguments, more } => {

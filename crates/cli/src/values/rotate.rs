@@ -4,6 +4,7 @@ use super::invalidate;
 use super::outcome::Outcome;
 use super::store::{Kind, Store};
 use crate::args::RotateSecret;
+use crate::endpoints::Service;
 use crate::output;
 use anyhow::{Context as _, Result, bail, ensure};
 use client::CallError;
@@ -26,14 +27,14 @@ pub async fn rotate_secret(arguments: &RotateSecret) -> Result<ExitCode> {
 
 async fn run(arguments: &RotateSecret) -> Result<ExitCode> {
     let RotateSecret { name, options, .. } = arguments;
-    let store = Store { kind: Kind::Secret, client: options.shown.caller.client()? };
+    let store = Store { kind: Kind::Secret, client: options.shown.caller.client_for(&[Service::SecretsManager])? };
     let secret = store.describe_secret(name).await?;
     ensure!(
         arguments.function.is_some() || secret.rotation_lambda_arn.is_some(),
         "it has no rotation function. Name one with --function, or change the password where it is accepted and use `put`"
     );
     if secret.rotation_enabled == Some(false) && secret.rotation_rules.is_some() {
-        output::complain("warning: a rotation turns the secret's cancelled schedule on again");
+        output::warn("a rotation turns the secret's cancelled schedule on again");
     }
 
     let rotator = Rotator { store, arn: api::required(secret.arn, "ARN")?, arguments };
@@ -140,7 +141,7 @@ fn failure(secret: &DescribeSecretResponse) -> Option<&str> {
 
 fn warn(secret: &DescribeSecretResponse) {
     if let Some(warning) = tag(secret, "aws:secretsmanager:rotationWarning") {
-        output::complain(&format!("warning: {warning}"));
+        output::warn(warning);
     }
 }
 

@@ -5,7 +5,7 @@ use clap::{Command, CommandFactory as _};
 
 const GROUPS: &[(&str, &str)] = &[
     ("Values and keys", "secret parameter key"),
-    ("Applications", "exec render certificate token vault-token kubernetes-kms"),
+    ("Applications", "setup accept exec render certificate token vault-token kubernetes-kms"),
     ("Access", "access login logout whoami credentials sso sessions explain"),
     ("Resources", "apply import mirror events"),
     #[cfg(feature = "server")]

@@ -126,11 +126,11 @@ async fn init(node: &mut AdminClient, arguments: &Server, config: &Config) -> Re
          eval \"$(lockstep operator credential create --account {account} --node {data} --output env)\""
     ));
     note(&format!(
-        "\nClients need three more variables:\n\n\
-         export AWS_DEFAULT_REGION={} AWS_ENDPOINT_URL={} AWS_CA_BUNDLE={}",
-        config.region,
+        "\nClients need these variables, too:\n\n\
+         export AWS_REGION={region} AWS_DEFAULT_REGION={region} AWS_ENDPOINT_URL={} AWS_CA_BUNDLE={}",
         config.clients_url(),
         ca.display(),
+        region = config.region,
     ));
     Ok(())
 }

@@ -2,6 +2,7 @@
 
 use super::commit::{commit, parameters, preview};
 use crate::args::ChangeOptions;
+use crate::endpoints::Service;
 use crate::server::Server;
 use anyhow::Result;
 use transfer::Kind;
@@ -9,7 +10,7 @@ use transfer::folder::Proposal;
 use transfer::place::Place;
 
 pub async fn delete(path: &str, yes: bool, options: &ChangeOptions) -> Result<()> {
-    let server = Server::Cluster(options.shown.caller.client()?);
+    let server = Server::Cluster(options.shown.caller.client_for(&[Service::Ssm])?);
     let place = Place::new(Kind::Parameter, path, &server)?;
     let proposal = Proposal::deletion(&place).await?;
 

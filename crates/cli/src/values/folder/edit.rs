@@ -2,6 +2,7 @@
 
 use super::commit::{commit, preview};
 use crate::args::ChangeOptions;
+use crate::endpoints::Service;
 use crate::files;
 use crate::server::Server;
 use crate::values::editor::Editor;
@@ -18,7 +19,7 @@ pub async fn edit(path: &str, yes: bool, options: &ChangeOptions) -> Result<()> 
     let can_confirm = yes || options.dry_run || std::io::stdin().is_terminal();
     ensure!(can_confirm, "nothing was changed: there is no terminal to ask on. Run the command again with --yes");
 
-    let server = Server::Cluster(options.shown.caller.client()?);
+    let server = Server::Cluster(options.shown.caller.client_for(&[Service::Ssm])?);
     let place = Place::new(Kind::Parameter, path, &server)?;
     let document = Document::read(&place).await?;
 

@@ -1,6 +1,7 @@
 //! `history --recursive`: lists the changes below a path.
 
 use crate::args::Shown;
+use crate::endpoints::Service;
 use crate::output::{self, Output};
 use crate::server::Server;
 use anyhow::Result;
@@ -10,7 +11,7 @@ use transfer::place::Place;
 use transfer::{Kind, abridged};
 
 pub async fn history(path: &str, shown: &Shown) -> Result<()> {
-    let server = Server::Cluster(shown.caller.client()?);
+    let server = Server::Cluster(shown.caller.client_for(&[Service::Ssm])?);
     let place = Place::new(Kind::Parameter, path, &server)?;
     let history = History::read(&place).await?;
 
@@ -27,7 +28,7 @@ pub async fn history(path: &str, shown: &Shown) -> Result<()> {
     let truncated: Vec<String> = history.truncated().map(|(name, _)| name.to_owned()).collect();
     if !truncated.is_empty() {
         let names = abridged(&truncated, ", ");
-        output::complain(&format!("warning: the first versions of {names} are no longer stored, and are not listed"));
+        output::warn(&format!("the first versions of {names} are no longer stored, and are not listed"));
     }
     if shown.output == Output::Table {
         output::note("Deleted parameters have no versions, and are not listed.");

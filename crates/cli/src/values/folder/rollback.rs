@@ -4,6 +4,7 @@ use super::commit::{commit, parameters, preview};
 use super::deletions;
 use super::history::time;
 use crate::args::{self, FolderRollback};
+use crate::endpoints::Service;
 use crate::output;
 use crate::server::Server;
 use anyhow::{Result, ensure};
@@ -16,7 +17,7 @@ use transfer::{Kind, abridged};
 
 pub async fn rollback(arguments: &args::Rollback, folder: &FolderRollback) -> Result<()> {
     let args::Rollback { name, to, options, .. } = arguments;
-    let client = options.shown.caller.client()?;
+    let client = options.shown.caller.client_for(&[Service::Ssm])?;
     let server = Server::Cluster(client.clone());
     let place = Place::new(Kind::Parameter, name, &server)?;
     let mut rollback = Rollback::plan(&place, to.as_deref()).await?;
@@ -79,10 +80,7 @@ async fn keep_created_after_deletion(client: &Client, path: &str, rollback: &mut
         Ok(None) => {}
         // A rollback does not require the permission to watch its path.
         Err(status) if status.code() == Code::PermissionDenied => {
-            output::complain(&format!(
-                "warning: failed to check for a deletion after this change: {}",
-                status.message()
-            ));
+            output::warn(&format!("failed to check for a deletion after this change: {}", status.message()));
         }
         Err(status) => rollback.keep_created(Doubt::SearchFailed(status.message().trim_end_matches('.').to_owned())),
     }
