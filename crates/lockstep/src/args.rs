@@ -2,6 +2,7 @@
 
 #[cfg(feature = "server")]
 mod dev;
+mod examples;
 mod help;
 #[cfg(feature = "server")]
 mod inspect;

@@ -1,6 +1,6 @@
 //! The program's first page of help, with the commands in groups.
 
-use super::Cli;
+use super::{Cli, examples};
 use clap::{Command, CommandFactory as _};
 
 const GROUPS: &[(&str, &str)] = &[
@@ -18,7 +18,7 @@ const EXIT_CODES: &str = "Exit codes: 0 success, 1 failure, 2 wrong arguments, 3
 
 /// The definition of the command line.
 pub fn command() -> Command {
-    let program = Cli::command().max_term_width(100).after_help(EXIT_CODES);
+    let program = examples::attach(Cli::command(), "").max_term_width(100).after_help(EXIT_CODES);
     let mut template = "{about-with-newline}\n{usage-heading} {usage}\n".to_owned();
     for &(heading, names) in GROUPS {
         let listed =
