@@ -493,6 +493,11 @@ fn commands_show_the_history_of_access() -> Result<()> {
 }
 
 #[test]
+fn a_project_file_remembers_an_application() -> Result<()> {
+    on_one_node("test_project.py")
+}
+
+#[test]
 fn commands_use_the_credential_chain() -> Result<()> {
     conform_in_dev("test_credential_chain.py", &Dev::start_with(&["--nodes", "1"])?)
 }

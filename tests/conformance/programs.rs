@@ -81,6 +81,7 @@ scripts!(on_three_zones => [
     test_sso_failover,
     test_sso_login,
     test_sso_people,
+    test_sso_project,
     test_sso_rejections,
 ]);
 

@@ -59,6 +59,18 @@ def test_without_a_source_the_error_says_so(home):
     assert "no credentials are configured, and this is not a development cluster" in error
 
 
+def test_a_first_connection_names_the_missing_setting(home, user, monkeypatch):
+    access_key, secret = new_key(user)
+    complete = {"AWS_CA_BUNDLE": BUNDLE, "AWS_ACCESS_KEY_ID": access_key, "AWS_SECRET_ACCESS_KEY": secret}
+    monkeypatch.chdir(home.folder)
+    for words in (["secret", "list"], ["exec", "--path", "/a", "--", "true"], ["setup", "shop"]):
+        for missing, named in [(["AWS_CA_BUNDLE"], "No CA certificate is set"), (["AWS_DEFAULT_REGION"], "No Region is set"),
+                               (["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"], "No credentials are set")]:
+            error = home.error(*words, **complete | dict.fromkeys(missing, ""))
+            assert named in error and error.count(" set. ") + error.count(" set, ") == 1, error
+        home.run(*words, **complete)
+
+
 def test_a_follower_replaces_revoked_credentials(home, user, wire, certificate):  # noqa: F811
     first, files = new_key(user), home.folder / "tls"
     home.config.write_text(f"[default]\nca_bundle = {BUNDLE}\ncredential_process = {home.process(*first)}\n")

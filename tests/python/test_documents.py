@@ -206,7 +206,7 @@ def test_options_of_configurations_exist(page):
                     yield from options(inner)
 
     for block in blocks(page):
-        if block.language == "toml" and not is_elsewhere(block):
+        if block.language == "toml" and not is_elsewhere(block) and not block.text.startswith("# .lockstep.toml"):
             unknown = set(options(tomllib.loads(block.text))) - known
             assert not unknown, f"{page}:{block.line}: {unknown}"
         elif block.language == "json":
