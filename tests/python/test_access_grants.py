@@ -380,6 +380,62 @@ def test_list_finds_grants_by_path_and_by_identity(path, unique):
     assert run("access", "list", "--branch", "main").returncode == 2
 
 
+def test_a_grant_prints_one_sentence(path, unique):
+    def printed(*words):
+        return lockstep("access", "grant", "--read", path, "--user", unique, *words).decode()
+
+    given = f"the new user {unique} a read grant on {path}.\n"
+    planned = printed("--dry-run")
+    assert planned.startswith(f"Would create the user {unique}\n") and planned.endswith(f"Would give {given}")
+    assert "ssm:GetParameter" not in planned and "ssm:GetParameter" in printed("--dry-run", "--details")
+    assert printed() == f"Gave {given}"
+    assert printed() == f"The user {unique} already has a read grant on {path}.\n"
+
+
+def test_who_has_the_words_of_an_unedited_grant(path, unique, provider):
+    def readers(*words):
+        return lockstep("access", "who", "--path", path, *words).decode()
+
+    granted = access("grant", path, "--sso-group", unique)
+    role, managed = granted["principal"].split("/")[-1], granted["policies"][0]
+    assert f"the group {unique}, by a read grant on {path}\n" in readers() and role not in readers()
+    assert role in readers("--details") and "ForAnyValue:StringEquals" in readers("--details")
+
+    IAM.CreatePolicyVersion(PolicyArn=managed["arn"], PolicyDocument=policy("*"), SetAsDefault=True)
+    assert f"the group {unique}, by the policy {managed['name']}\n" in readers()
+
+    wider = granted["trust_policy"]
+    del wider["Statement"][0]["Condition"]
+    IAM.UpdateAssumeRolePolicy(RoleName=role, PolicyDocument=json.dumps(wider))
+    assert "the group" not in readers() and f", through the role {role}" in readers()
+
+
+@pytest.mark.parametrize("kind", ["parameter", "secret"])
+def test_a_denial_names_the_grant_that_ends_it(path, unique, kind):
+    name = f"{path}/a"
+    create_user(unique)
+    own = credentials(unique)
+    assert "for a read grant on your path, without --no-console" in failure(kind, "list", **own)
+    for verb, words in [("read", ["get", name]), ("write", ["put", name, "new"])]:
+        assert f"Ask an administrator for a {verb} grant that covers {name}. Encoded" in failure(kind, *words, **own)
+        lockstep("access", "grant", f"--{verb}", name, "--user", unique)
+        lockstep(kind, *words, **own)
+
+    deny = {"Version": "2012-10-17", "Statement": {"Effect": "Deny", "Action": "*", "Resource": "*"}}
+    IAM.PutUserPolicy(UserName=unique, PolicyName="deny", PolicyDocument=json.dumps(deny))
+    denied = failure(kind, "get", name, **own)
+    assert "A grant does not override a Deny." in denied and "Ask" not in denied
+
+
+def test_a_malformed_policy_of_a_template_has_its_place_and_cause(unique, tmp_path):
+    statements = [{"Effect": "Allow", "Action": "kms:Sign", "Resource": "*"}, {"Efect": "Allow"}]
+    document = json.dumps({"Version": "2012-10-17", "Statement": statements})
+    template = tmp_path / "app.yaml"
+    template.write_text(f"Resources:\n  Signer:\n    Type: AWS::IAM::ManagedPolicy\n    Properties:\n      PolicyDocument: {document}\n")
+    error = failure("apply", template, "--stack", f"s{unique}", "--yes")
+    assert "line 2: Signer" in error and 'statement 2: Statement has no element "Efect"' in error
+
+
 def test_who_counts_the_values_of_a_folder(path, unique):
     store(f"{path}/b")
     whole = access("grant", path, "--user", unique)["principal"]

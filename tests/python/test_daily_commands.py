@@ -293,6 +293,15 @@ def test_render_follows_changes_and_repeats_a_failed_reload(unique, tmp_path, st
     assert process.wait(SECONDS_MAX) == 0
 
 
+def test_help_has_examples_and_other_tools_words_get_a_tip():
+    assert b"Example:\n  lockstep parameter get /" in lockstep("parameter", "get", "-h")
+    for typed, meant in [("run -- npm start", "exec"), ("set A=1", "parameter put"), ("secrets", "secret"),
+                         ("secret set db", "secret put"), ("parameter set /a 1", "parameter put")]:
+        done = run(*typed.split())
+        assert done.returncode == 2 and f"use `lockstep {meant}" in done.stderr.decode(), done.stderr
+        assert b"similar" not in done.stderr
+
+
 def test_help_fits_a_terminal_and_shells_complete(tmp_path):
     for words in ([], ["exec"], ["secret", "put"], ["operator"]):
         assert max(map(len, lockstep(*words, "--help", COLUMNS="80").decode().splitlines())) <= 80
