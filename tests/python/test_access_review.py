@@ -184,8 +184,8 @@ def test_sessions_and_providers_are_listed_with_conditions(unique):
     assert "GetFederationToken" in str(rows[broker]["conditions"])
     assert f"role/{unique}-second/own #1" in run("--secret", unique, "--details").stdout
     lines = run("--secret", unique).stdout.splitlines()
-    assert f"the role {unique}-second, by the policy own, under conditions" in lines
-    assert f"the users of {host}, through the role {unique}-first, under conditions" in lines
+    assert f"the role {unique}-second, by the policy own, at least partly under conditions" in lines
+    assert f"the users of {host}, through the role {unique}-first, at least partly under conditions" in lines
 
 
 def direct_readers(secret):

@@ -347,7 +347,7 @@ def test_a_denial_on_a_terminal_ends_with_the_explain_command(unique, tmp_path, 
         pass
     shown = terminal.shown.decode().split("shell:")[0].strip()
     assert "no identity-based policy allows" in shown and ENCODED not in shown
-    assert f"lockstep access grant --read /denied --user {unique} --region " in shown
+    assert f"lockstep access grant --read /denied --user {unique} --no-console --region " in shown
     assert shown.endswith(f'lockstep explain "$(cat {saved})"')
 
     monkeypatch.undo()

@@ -159,7 +159,7 @@ def test_a_customers_key_is_named(source, unique):
         source.client("ssm").put_parameter(Name=f"/{unique}/{name}", Type="SecureString", Value="1", **({"KeyId": key} if chosen else {}))
         source.client("secretsmanager").create_secret(Name=f"{unique}/{name}", SecretString="1", **({"KmsKeyId": key} if chosen else {}))
     _, told = source.copy("--dry-run", "--path", f"/{unique}", "--secrets", unique, code=3)
-    warned = [line.split(":")[0] for line in told.splitlines() if "warning" in line]
+    warned = [line.removeprefix("lockstep: warning: ").split(":")[0] for line in told.splitlines() if "warning" in line]
     assert warned == [f"parameter /{unique}/own", f"secret {unique}/own"], told
     assert told.count(key) == 2
 

@@ -93,7 +93,7 @@ def test_a_rename_names_the_guards_of_the_previous_name(world, ssm, command):
     else:
         output = told("parameter", "import", world.path, "-", "--prune", "--yes", given=b"typo=v1")
 
-    key, tag = [line for line in output.splitlines() if f"{world.path}/tpyo to {world.path}/typo: warning" in line]
+    key, tag = [line for line in output.splitlines() if f"{world.path}/tpyo to {world.path}/typo: " in line]
     assert world.keys["strict"] in key and 'tag "team"' in tag
     assert world.values() == {"typo": "v1"}
 
@@ -107,9 +107,9 @@ def test_values_that_are_equal_swapped_or_corrected_name_their_guards(world, ssm
     change = "values = {'a2': 'same', 'b2': 'same', 'secret': 'public', 'plain': 'v1', 'password': 'new'}"
 
     output = told(*world.command("edit", "--dry-run"), EDITOR=editor(change)).replace(world.path, "")
-    assert 'parameter /a to /a2, /b2: warning: its tag "team" is not carried' in output
+    assert 'warning: parameter /a to /a2, /b2: its tag "team" is not carried' in output
     for guard in "type SecureString", f"own KMS key {world.keys['strict']}":
-        assert f"parameter /secret to /plain: warning: its {guard} is not carried" in output
+        assert f"warning: parameter /secret to /plain: its {guard} is not carried" in output
     assert "customer managed key of the deleted /pasword" in output
 
 

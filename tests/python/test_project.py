@@ -120,7 +120,8 @@ def test_setup_asks_for_the_application_and_can_keep_values_in_secrets(checkout,
     checkout.error("setup", "shop", "--endpoint", f"http://127.0.0.1:{free_port()}")
     assert not list(checkout.directory.iterdir())
 
-    code, shown = checkout.at_terminal("setup", "--secrets", "--env", "test,live", "--endpoint", ENDPOINT, typed=f"{checkout.application}\n")
+    options = ["--secrets", "--env", "test,live", "--endpoint", ENDPOINT]
+    code, shown = checkout.at_terminal("setup", *options, typed=f"{checkout.application}\n")
     assert code == 0, shown
     (checkout.directory / ".env").write_text("PORT=8080\n")
     assert "has no paths" in checkout.error("parameter", "import", ".env")

@@ -94,7 +94,7 @@ fn name_of(resource: &str) -> Option<&str> {
     resource.splitn(6, ':').nth(5)?.strip_prefix("parameter")
 }
 
-/// The option of `access grant` that names the user, or the role of the session, with this ARN.
+/// The options of `access grant` for the user, or the role of the session, with this ARN.
 fn grantee_option(caller: &str) -> Option<String> {
     let (kind, names) = caller.splitn(6, ':').nth(5)?.split_once('/')?;
     let (option, name) = match kind {
@@ -102,7 +102,9 @@ fn grantee_option(caller: &str) -> Option<String> {
         "assumed-role" => ("--role", names.split('/').next()?),
         _ => return None,
     };
-    is_word(name, "_+=,.@-").then(|| format!("{option} {name}"))
+    // The console's lists show every name of the Region, which a job or a pod must not get. Only a group is known to be people.
+    let console = if kind == "assumed-role" && name.starts_with("sso-") { "" } else { " --no-console" };
+    is_word(name, "_+=,.@-").then(|| format!("{option} {name}{console}"))
 }
 
 /// Returns the text without its encoded messages, and the first of them.
@@ -157,9 +159,15 @@ mod tests {
     fn the_advice_names_the_missing_grant() {
         let session = "arn:aws:sts::111122223333:assumed-role/deploy/ann@example.com";
         for (caller, action, resource, expected) in [
-            (USER, "ssm:GetParametersByPath", SHOP, "--read /shop --user ann --region eu-west-1"),
-            (session, "ssm:PutParameter", SHOP, "--write /shop --role deploy --region eu-west-1"),
-            (USER, "secretsmanager:GetSecretValue", "shop/db-backup", "--read shop/db-backup --user ann"),
+            (USER, "ssm:GetParametersByPath", SHOP, "--read /shop --user ann --no-console --region eu-west-1"),
+            (session, "ssm:PutParameter", SHOP, "--write /shop --role deploy --no-console --region eu-west-1"),
+            (USER, "secretsmanager:GetSecretValue", "shop/db-backup", "--read shop/db-backup --user ann --no-console"),
+            (
+                &session.replace("deploy", "sso-ops-1"),
+                "secretsmanager:GetSecretValue",
+                "db",
+                "--read db --role sso-ops-1",
+            ),
         ] {
             let advice = Advice::for_first(&denial(caller, action, resource, NO_ALLOW)).unwrap();
             assert_eq!(advice.command, Some(format!("lockstep access grant {expected}")));

@@ -6,7 +6,7 @@ use crate::limits::{MANAGED_POLICY_CHARACTERS_MAX, TRUST_POLICY_CHARACTERS_MAX, 
 use crate::tables::state::{InlinePolicy, TrustPolicy};
 use crate::{Iam, IamError, tables};
 use access::Directory as _;
-use access::policy::{Malformed, Policy, PolicyKind, PolicyText};
+use access::policy::{Malformed, Mistake, Policy, PolicyKind, PolicyText};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use state_machine::{AccountId, Arn, Partition, View};
 
@@ -26,9 +26,21 @@ pub(crate) fn inline(policy: &InlinePolicy) -> Result<InlinePolicy, IamError> {
 
 /// Reads and checks the document of an identity-based policy.
 fn identity(document: &str) -> Result<Policy, IamError> {
-    let policy = Policy::parse(PolicyKind::Identity, document).map_err(malformed)?;
+    let policy = parse(PolicyKind::Identity, document)?;
     policy.check_resources().map_err(malformed)?;
     Ok(policy)
+}
+
+/// Parses the document of a request. One of several lines is a person's file, so AWS's text is followed by the cause and its line.
+fn parse(kind: PolicyKind, document: &str) -> Result<Policy, IamError> {
+    Policy::parse(kind, document).map_err(|error| {
+        let text = error.to_string();
+        let mistake = document.trim().contains('\n').then(|| Mistake::find(kind, document)).flatten();
+        match mistake.filter(|mistake| mistake.cause != text) {
+            Some(mistake) => IamError::MalformedPolicy { reason: format!("{text} ({mistake})") },
+            None => malformed(error),
+        }
+    })
 }
 
 /// Checks the document of a managed policy in a request.
@@ -46,7 +58,7 @@ pub(crate) fn managed(document: &str) -> Result<String, IamError> {
 /// Reads and checks the trust policy of a role, and returns it with the document to store. If it trusts an identity
 /// provider that many customers share, it must restrict the provider's users.
 fn trust(document: &str) -> Result<(Policy, String), IamError> {
-    let policy = Policy::parse(PolicyKind::Trust, document).map_err(malformed)?;
+    let policy = parse(PolicyKind::Trust, document)?;
     policy.check_trust().map_err(malformed)?;
     if characters(document) > TRUST_POLICY_CHARACTERS_MAX {
         let quota = "ACLSizePerRole".to_owned();
@@ -175,6 +187,15 @@ impl Iam {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_file_of_several_lines_gets_the_line_of_its_mistake() {
+        let reason = |document: &str| identity(document).err().map(|error| error.to_string());
+        let file = "{\"Statement\": [\n{\"Efect\": \"Allow\"}]}";
+        let located = r#"Syntax errors in policy. (statement 1, from line 2: Statement has no element "Efect")"#;
+        assert_eq!(reason(file).as_deref(), Some(located));
+        assert_eq!(reason(&file.replace('\n', "")).as_deref(), Some("Syntax errors in policy."));
+    }
 
     #[test]
     fn a_document_of_white_space_is_stored_without_it() {

@@ -30,7 +30,8 @@ impl<'a> Summaries<'a> {
 
         let grants = policies.into_iter().filter_map(|(arn, policy)| {
             let recognized = Policy::recognize_text(arn, policy.text())?;
-            Some((arn, recognized.grant.to_string()))
+            let caveat = if recognized.form.binds_denies { "" } else { " (an older one, which can bypass a Deny)" };
+            Some((arn, format!("{}{caveat}", recognized.grant)))
         });
         Self { grants: grants.collect(), grantees }
     }
@@ -50,7 +51,8 @@ impl<'a> Summaries<'a> {
         }
 
         if !reader.route.conditions.is_empty() {
-            summary += ", under conditions";
+            // A row merges several statements and values, of which some may have none.
+            summary += ", at least partly under conditions";
         }
         if let Some(note) = reader.route.row_limit_note() {
             summary += &format!(" {note}");
@@ -142,7 +144,7 @@ mod tests {
         route.conditions.insert("trust policy #1 allows depending on example.com/realm:sub".to_owned());
         assert_eq!(summary("federated", PROVIDER, Some(GROUP), route.clone()), None);
 
-        let expected = "the users of example.com/realm, through the role deploy, under conditions";
+        let expected = "the users of example.com/realm, through the role deploy, at least partly under conditions";
         assert_eq!(summary("federated", PROVIDER, Some(ROLE), route).as_deref(), Some(expected));
     }
 }

@@ -146,9 +146,9 @@ impl Note {
 impl fmt::Display for Note {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let text = match self {
-            Self::Guard { subject, guard, fate } => &format!("{subject}: warning: {}", describe(guard, *fate)),
+            Self::Guard { subject, guard, fate } => &format!("warning: {subject}: {}", describe(guard, *fate)),
             Self::Organization { subject, named, membership } => {
-                &format!("{subject}: warning: {}", describe_organization(named, membership))
+                &format!("warning: {subject}: {}", describe_organization(named, membership))
             }
             Self::IdentityPolicies => {
                 "An identity policy is not carried, nor is a resource share. One that names a source may not cover its copy."

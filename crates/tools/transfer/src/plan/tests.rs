@@ -223,7 +223,7 @@ fn lost_encryption_is_named() {
 
     let notes = plan(&source, Some(&copy), &Records::new(), &mode(Differences::Reject)).unwrap().notes;
     let expected = ["type SecureString", "own KMS key strict"]
-        .map(|guard| format!("parameter /a: warning: the copy's {guard} is not carried over: it is removed"));
+        .map(|guard| format!("warning: parameter /a: the copy's {guard} is not carried over: it is removed"));
     assert_eq!(notes.iter().map(ToString::to_string).collect::<Vec<_>>(), expected);
 }
 
