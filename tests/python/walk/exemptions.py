@@ -98,7 +98,7 @@ COMMANDS = [
     (ONLY_READS, [*commands("", "completions events explain man status whoami"), *commands("audit", "export print verify")]),
     (ONLY_READS, ["operator backup list", "operator crypto-inventory", "operator snapshot inspect", "operator support-bundle"]),
     (USES_A_KEY, [*commands("key", "decrypt encrypt sign verify"), "kubernetes-kms"]),
-    (UNRELATED, ["key create", "certificate follow", *commands("operator quota", "profile recount reset")]),
+    (UNRELATED, ["accept", "setup", "key create", "certificate follow", *commands("operator quota", "profile recount reset")]),
     (UNRELATED, commands("operator rate", "reset set")),
     ("writes only values of its own, below a new path", commands("", "bench check")),
     (IDENTITY, [*commands("", "credentials login logout token vault-token"), "sessions revoke", "operator account revoke-sessions"]),
