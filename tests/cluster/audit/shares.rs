@@ -52,11 +52,23 @@ async fn a_flood_displaces_only_the_records_of_its_own_account() -> Result<()> {
     ensure!(is_warned(&cluster.client_of_key((&access_key_id, &secret), 2)).await?, "the flooder is not told");
     ensure!(!is_warned(&cluster.client_at(2)).await?, "the owner has lost nothing");
 
-    let history = json!({"Person": "ann@example.com"});
-    let flooder = cluster.client_of_key((&access_key_id, &secret), 2);
-    let warnings = flooder.call("lockstep", "GetAccessHistory", &history).await?["Warnings"].to_string();
+    let warnings = history_warnings(&cluster.client_of_key((&access_key_id, &secret), 2)).await?;
     ensure!(warnings.contains("the history may be incomplete"), "offboard would not see the loss: {warnings}");
     Ok(())
+}
+
+/// The warnings of all pages of a history. A page ends after a time, so a busy machine makes several.
+async fn history_warnings(node: &::client::Client) -> Result<String> {
+    let mut request = json!({"Person": "ann@example.com"});
+    let mut warnings = String::new();
+    loop {
+        let mut page = node.call("lockstep", "GetAccessHistory", &request).await?;
+        warnings += &page["Warnings"].to_string();
+        if page["NextToken"].is_null() {
+            return Ok(warnings);
+        }
+        request["NextToken"] = page["NextToken"].take();
+    }
 }
 
 /// True if a page of LookupEvents says that records were deleted early.
