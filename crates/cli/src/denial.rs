@@ -5,7 +5,6 @@
 
 use crate::files;
 use access_grants::{Grant, is_console_list, is_word, permission_for};
-use std::path::PathBuf;
 
 /// The text before the encoded message.
 const MESSAGE_PREFIX: &str = " Encoded authorization failure message: ";
@@ -14,7 +13,7 @@ const MESSAGE_PREFIX: &str = " Encoded authorization failure message: ";
 /// there is none, or if it cannot be saved.
 pub fn shorten(text: &str) -> Option<String> {
     let (mut short, message) = split(text)?;
-    let path = message_path()?;
+    let path = files::state_directory()?.join("last-denial");
     files::create_parent(&path).ok()?;
     files::replace(&path, message.as_bytes()).ok()?;
 
@@ -119,12 +118,6 @@ fn split(text: &str) -> Option<(String, &str)> {
         reasons.push_str(rest);
     }
     Some((reasons, first_message?))
-}
-
-fn message_path() -> Option<PathBuf> {
-    let directory = |variable: &str| std::env::var_os(variable).map(PathBuf::from).filter(|path| path.is_absolute());
-    let state = directory("XDG_STATE_HOME").or_else(|| Some(directory("HOME")?.join(".local/state")))?;
-    Some(state.join("lockstep/last-denial"))
 }
 
 fn shell_word(text: &str) -> String {

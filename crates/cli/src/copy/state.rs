@@ -155,8 +155,7 @@ fn read(path: &Path) -> Result<Contents> {
 }
 
 fn default_path(ends: &Ends<'_>) -> Option<PathBuf> {
-    let variable = |name| std::env::var_os(name).map(PathBuf::from).filter(|path| path.is_absolute());
-    let directory = variable("XDG_STATE_HOME").or_else(|| Some(variable("HOME")?.join(".local/state")))?;
+    let directory = crate::files::state_directory()?;
     let name = outbound::sha256_hex(format!("{}\n{}", ends.source, ends.endpoint.trim_end_matches('/')).as_bytes());
-    Some(directory.join(format!("lockstep/import-{}.json", &name[..16])))
+    Some(directory.join(format!("import-{}.json", &name[..16])))
 }
