@@ -2,6 +2,6 @@ apiVersion: v2
 name: lockstep
 description: A key service with the APIs of AWS KMS, Parameter Store and Secrets Manager, replicated over the zones of a Region
 type: application
-version: 0.5.0-dev
-appVersion: "0.5.0-dev"
+version: 0.5.0
+appVersion: "0.5.0"
 kubeVersion: ">=1.27.0-0"
