@@ -64,9 +64,9 @@ struct Recording {
 }
 
 impl Recording {
-    /// True if `release_record_level_4.py` has run.
-    fn has_level_4(&self) -> bool {
-        self.resources.as_ref().is_some_and(|resources| resources["level_4"].is_object())
+    /// True if the script of this feature level has run, such as `release_record_level_4.py`.
+    fn has_level(&self, level: u32) -> bool {
+        self.resources.as_ref().is_some_and(|resources| resources[format!("level_{level}")].is_object())
     }
 }
 
@@ -159,7 +159,9 @@ async fn check_archive(archive: &Path) -> Result<()> {
     let path = |name: &str| directory.join(name).display().to_string();
     ensure!(recording.resources.is_some() || archive.ends_with("0.1.0.tar.gz"), "the recording has no resources");
     let is_before_level_4 = BEFORE_LEVEL_4.iter().any(|name| archive.ends_with(name));
-    ensure!(recording.has_level_4() || is_before_level_4, "the recording has no resources of feature level 4");
+    ensure!(recording.has_level(4) || is_before_level_4, "the recording has no resources of feature level 4");
+    let is_before_level_5 = is_before_level_4 || archive.ends_with("0.4.0.tar.gz");
+    ensure!(recording.has_level(5) || is_before_level_5, "the recording has no resources of feature level 5");
 
     // Start on the recorded data directory, and restore one deleted secret from the recorded backup.
     let canaries = Canaries::of_release(&cluster)?;
@@ -170,7 +172,7 @@ async fn check_archive(archive: &Path) -> Result<()> {
     ensure!(outcome.starts_with("restored"), "{restored}");
     replay_resources(&mut cluster, &recording, "directory")?;
     canaries.check_migrated(&cluster)?;
-    if recording.has_level_4() {
+    if recording.has_level(4) {
         check_peer(archive, &cluster, &recording).context("the peer cluster")?;
     }
     restart_today_and_replay(&mut cluster, &recording).await?;
@@ -248,8 +250,11 @@ fn start_at_recording_time(cluster: &mut Cluster, recording: &Recording) -> Resu
 /// Uses the recorded resources at a node of [`start_at_recording_time`].
 fn replay_resources(cluster: &mut Cluster, recording: &Recording, source: &str) -> Result<()> {
     let mut scripts = vec!["release_replay.py"];
-    if recording.has_level_4() {
+    if recording.has_level(4) {
         scripts.push("release_replay_level_4.py");
+    }
+    if recording.has_level(5) {
+        scripts.push("release_replay_level_5.py");
     }
     run_replay(cluster, recording, source, &scripts)
 }

@@ -46,6 +46,19 @@ def label_events(secret):
     return [detail for detail in details if detail["name"] == secret]
 
 
+def create_access_key(user):
+    key = IAM.CreateAccessKey(UserName=user)["AccessKey"]
+    return {"AccessKeyId": key["AccessKeyId"], "SecretAccessKey": key["SecretAccessKey"]}
+
+
+def create_account(account):
+    """Returns the number and the root user's access key of a new account with the secret `kept`."""
+    key = operator("credential", "create", "--account", account)
+    credentials = {"Account": account, "AccessKeyId": key["access_key_id"], "SecretAccessKey": key["secret_access_key"]}
+    caller(credentials).secrets.CreateSecret(Name="kept", SecretString=VALUE)
+    return credentials
+
+
 def create_role(name, trust):
     arn = IAM.CreateRole(RoleName=name, AssumeRolePolicyDocument=trust)["Role"]["Arn"]
     IAM.PutRolePolicy(RoleName=name, PolicyName="values", PolicyDocument=identities.policy(["ssm:*", "secretsmanager:*"]))

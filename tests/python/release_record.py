@@ -19,6 +19,7 @@ import identities
 import issuers
 import jwt
 import release_record_level_4
+import release_record_level_5
 import stacks
 import trust_anchors
 import wires
@@ -62,6 +63,8 @@ def test_record(tmp_path):
         "regional_secret": record_regional_secret(),
         "ca_replicas": record_ca_replicas(peer),
         "watch": {service: record_watch(service) for service in ("ssm", "secretsmanager")},
+        # Before level 4, which has to make the last change of an identity.
+        "level_5": release_record_level_5.record(),
     }
 
     provider = Provider(SETTINGS["provider_address"], tmp_path)

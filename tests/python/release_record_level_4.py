@@ -27,6 +27,8 @@ from release_calls import (
     VALUE,
     caller,
     changes_until,
+    create_access_key,
+    create_account,
     create_role,
     inheriting_template,
     label_events,
@@ -95,24 +97,11 @@ def wait_compared(peer):
     wait_for(states, lambda now: now == ["compared", "compared"])
 
 
-def create_access_key(user):
-    key = IAM.CreateAccessKey(UserName=user)["AccessKey"]
-    return {"AccessKeyId": key["AccessKeyId"], "SecretAccessKey": key["SecretAccessKey"]}
-
-
 def create_user(name):
     """Returns the ARN and the access key of a user who may use all parameters and secrets."""
     arn = IAM.CreateUser(UserName=name)["User"]["Arn"]
     IAM.PutUserPolicy(UserName=name, PolicyName="values", PolicyDocument=identities.policy(["ssm:*", "secretsmanager:*", "sts:*"]))
     return {"Arn": arn, **create_access_key(name)}
-
-
-def create_account(account):
-    """Returns the number and the root user's access key of a new account with the secret `kept`."""
-    key = operator("credential", "create", "--account", account)
-    credentials = {"Account": account, "AccessKeyId": key["access_key_id"], "SecretAccessKey": key["secret_access_key"]}
-    caller(credentials).secrets.CreateSecret(Name="kept", SecretString=VALUE)
-    return credentials
 
 
 def deny(action, principal="*", resource="*", **members):
