@@ -3,6 +3,7 @@
 use super::system::{CONCURRENCY, Change, Link, System, Watcher, name};
 use crate::report::Report;
 use anyhow::{Context as _, Result, bail, ensure};
+use client::FailureKind;
 use futures::{StreamExt as _, stream};
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
@@ -107,9 +108,10 @@ impl Fleet {
     }
 }
 
-/// True for the error of a client that has reached no node for a while.
+/// True for the error of a client that has reached no node for a while, or that the nodes have throttled for a while.
 fn is_outage(error: &anyhow::Error) -> bool {
-    error.downcast_ref::<Status>().is_some_and(|status| status.code() == Code::Unavailable)
+    let Some(status) = error.downcast_ref::<Status>() else { return false };
+    status.code() == Code::Unavailable || FailureKind::of(status) == FailureKind::Throttled
 }
 
 async fn forward(stream: usize, mut watcher: Watcher, deliveries: UnboundedSender<Delivery>) {
