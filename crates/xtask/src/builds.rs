@@ -67,7 +67,7 @@ impl Build {
     /// Builds programs of the workspace.
     pub fn compile(self, programs: &[&str]) -> Result<()> {
         if !self.is_optimized() && !self.path("lockstep")?.exists() {
-            note("first build: about 10 minutes on two cores; later builds compile only what has changed");
+            note("first build: about 15 minutes on two cores; later builds compile only what has changed");
         }
         run(self.cargo("build")?.args(programs.iter().flat_map(|name| ["--bin", name])))
     }
