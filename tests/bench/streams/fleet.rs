@@ -1,4 +1,5 @@
-//! Many open streams. A missing, repeated, reordered or unrelated change fails the measurement, and so does a stream's error.
+//! Many open streams. A missing, repeated, reordered or unrelated change fails the measurement, and so does a stream's error
+//! that is not an outage.
 
 use super::system::{CONCURRENCY, Change, Link, System, Watcher, name};
 use crate::report::Report;
@@ -121,5 +122,22 @@ async fn forward(stream: usize, mut watcher: Watcher, deliveries: UnboundedSende
         if deliveries.send(Delivery { stream, change, arrived_at: Instant::now() }).is_err() || has_failed {
             return;
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_unavailable_or_throttling_nodes_are_an_outage() {
+        let mut throttled = Status::resource_exhausted("rate exceeded");
+        throttled.metadata_mut().insert("grpc-retry-pushback-ms", 250.into());
+        assert!(is_outage(&throttled.into()));
+        assert!(is_outage(&Status::unavailable("no node responds").into()));
+
+        assert!(!is_outage(&Status::resource_exhausted("quota exceeded").into()));
+        assert!(!is_outage(&Status::internal("a fault of the node").into()));
+        assert!(!is_outage(&anyhow::anyhow!("not a status")));
     }
 }
