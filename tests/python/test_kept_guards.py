@@ -163,13 +163,14 @@ def test_each_write_prints_its_change_id_or_that_it_has_none(world):
     assert "There is no change id." in told(*world.command("delete", "--yes"))
 
 
-def test_the_rollback_of_a_batch_names_the_other_one(world):
-    given = json.dumps({f"N{number:04}": "1" for number in range(1200)}).encode()
+def test_the_rollback_of_a_batch_names_the_others(world):
+    given = json.dumps({f"N{number:04}": "1" for number in range(1010)}).encode()
     rows = document("parameter", "import", world.path, "-", "--type", "String", given=given)
-    first, second = dict.fromkeys(row["change_id"] for row in rows)
+    # A starved node cannot prepare 1,000 writes in three seconds. The import then sends smaller batches, but a rollback is never split.
+    *earlier, last = dict.fromkeys(row["change_id"] for row in rows)
 
-    assert f"These are not undone: {second}" in told(*world.command("rollback", first, "--dry-run"))
-    assert document(*world.command("rollback", "--dry-run"))["other_batches"] == [first]
+    assert f"These are not undone: {', '.join(earlier)}\n" in told(*world.command("rollback", last, "--dry-run"))
+    assert document(*world.command("rollback", "--dry-run"))["other_batches"] == earlier
 
 
 def test_a_history_exceeds_one_read(world):
