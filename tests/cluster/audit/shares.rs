@@ -52,17 +52,19 @@ async fn a_flood_displaces_only_the_records_of_its_own_account() -> Result<()> {
     ensure!(is_warned(&cluster.client_of_key((&access_key_id, &secret), 2)).await?, "the flooder is not told");
     ensure!(!is_warned(&cluster.client_at(2)).await?, "the owner has lost nothing");
 
-    let warnings = history_warnings(&cluster.client_of_key((&access_key_id, &secret), 2)).await?;
+    // A starved node needs longer for a page of this history than the crate `client` waits.
+    let flooder = JsonClient::new(&cluster.zones()[2].endpoint, cluster.region(), (&access_key_id, &secret));
+    let warnings = history_warnings(&flooder).await?;
     ensure!(warnings.contains("the history may be incomplete"), "offboard would not see the loss: {warnings}");
     Ok(())
 }
 
 /// The warnings of all pages of a history. A page ends after a time, so a busy machine makes several.
-async fn history_warnings(node: &::client::Client) -> Result<String> {
+async fn history_warnings(node: &JsonClient) -> Result<String> {
     let mut request = json!({"Person": "ann@example.com"});
     let mut warnings = String::new();
     loop {
-        let mut page = node.call("lockstep", "GetAccessHistory", &request).await?;
+        let mut page = call(node, "lockstep", "GetAccessHistory", request.clone()).await?;
         warnings += &page["Warnings"].to_string();
         if page["NextToken"].is_null() {
             return Ok(warnings);
