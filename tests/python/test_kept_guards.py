@@ -173,6 +173,18 @@ def test_the_rollback_of_a_batch_names_the_others(world):
     assert document(*world.command("rollback", "--dry-run"))["other_batches"] == earlier
 
 
+def test_the_rollback_of_an_earlier_batch_names_the_later_one(world):
+    def store(names):
+        given = json.dumps(dict.fromkeys(names, "1")).encode()
+        return document("parameter", "import", world.path, "-", "--type", "String", given=given)[0]["change_id"]
+
+    # The history cannot tell these from the batches of one import: 64 parameters are the fewest that may fill a request.
+    first = store(f"N{number:02}" for number in range(64))
+    second = store(["N64"])
+
+    assert f"These are not undone: {second}\n" in told(*world.command("rollback", first, "--dry-run"))
+
+
 def test_a_history_exceeds_one_read(world):
     # Each character takes four bytes, so 600 versions exceed the 16 MiB of GetValues.
     for number in range(20):
