@@ -91,3 +91,44 @@ impl Command for SetSignerCommand {
         Ok(writes.into())
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::tests::Receivers;
+    use async_trait::async_trait;
+    use futures::executor::block_on;
+    use operation::{Host, Service as _};
+    use state_machine::{Outcome, Proposal, Replica};
+    use std::sync::Arc;
+    use testkit::TestCluster;
+
+    /// A cluster that is reset before each read barrier.
+    struct ResetBeforeRead(Arc<dyn Replica>);
+
+    #[async_trait]
+    impl Replica for ResetBeforeRead {
+        fn local(&self) -> Box<dyn View + '_> {
+            self.0.local()
+        }
+
+        async fn read<'a>(&'a self) -> Result<Box<dyn View + 'a>, Unavailable> {
+            Ok(Box::new(testkit::bootstrapped()))
+        }
+
+        async fn propose(&self, proposal: Proposal) -> Result<Outcome, Unavailable> {
+            self.0.propose(proposal).await
+        }
+    }
+
+    #[test]
+    fn signer_is_unavailable_if_a_reset_deletes_the_new_key() {
+        let cluster = TestCluster::new(&[Sns::register]);
+        let replica = Arc::new(ResetBeforeRead(cluster.host().replica));
+        let host = Host { replica, ..cluster.host() };
+        let sns = Sns::new(host, Arc::new(Receivers::default()), "https://localhost/sns/us-east-1".to_owned());
+
+        assert_eq!(block_on(sns.signer()).err(), Some(Unavailable::NotReady.into()));
+        assert!(tables::signer(&*cluster.host().replica.local()).is_some(), "the key was stored before the reset");
+    }
+}

@@ -5,4 +5,4 @@ mod deliveries;
 mod kit;
 mod operations;
 
-pub(crate) use kit::{ACCOUNT, OTHER_ACCOUNT, TOPIC, TestSns, URL};
+pub(crate) use kit::{ACCOUNT, OTHER_ACCOUNT, Receivers, TOPIC, TestSns, URL};
