@@ -31,8 +31,8 @@ use tests::{Cluster, JsonClient, Options, Pytest, checkout, program, pytest, rec
 
 /// Lists the scripts that fill the log, in groups.
 const SCRIPT_LIST: &str = "tests/python/release_scripts.txt";
-/// The archives from before feature level 4. They are not encrypted, and lack its resources and the peer cluster.
-const BEFORE_LEVEL_4: [&str; 3] = ["0.1.0.tar.gz", "0.2.0.tar.gz", "0.3.0.tar.gz"];
+/// From this feature level on, each level has its own scripts. Earlier archives are not encrypted, and lack the peer cluster.
+const FIRST_SCRIPTED_LEVEL: u32 = 4;
 /// Another account, which the scripts need.
 const OTHER_ACCOUNT: &str = "222233334499";
 /// The Region of the cluster with which the recorded one exchanges replicas.
@@ -64,7 +64,8 @@ struct Recording {
 }
 
 impl Recording {
-    /// True if the script of this feature level has run, such as `release_record_level_4.py`.
+    /// True if the script of this feature level has run, such as `release_record_level_4.py`. The replay of the log in `node` checks
+    /// that no level of a release lacks one.
     fn has_level(&self, level: u32) -> bool {
         self.resources.as_ref().is_some_and(|resources| resources[format!("level_{level}")].is_object())
     }
@@ -158,10 +159,6 @@ async fn check_archive(archive: &Path) -> Result<()> {
     let recording: Recording = serde_json::from_slice(&std::fs::read(directory.join("recording.json"))?)?;
     let path = |name: &str| directory.join(name).display().to_string();
     ensure!(recording.resources.is_some() || archive.ends_with("0.1.0.tar.gz"), "the recording has no resources");
-    let is_before_level_4 = BEFORE_LEVEL_4.iter().any(|name| archive.ends_with(name));
-    ensure!(recording.has_level(4) || is_before_level_4, "the recording has no resources of feature level 4");
-    let is_before_level_5 = is_before_level_4 || archive.ends_with("0.4.0.tar.gz");
-    ensure!(recording.has_level(5) || is_before_level_5, "the recording has no resources of feature level 5");
 
     // Start on the recorded data directory, and restore one deleted secret from the recorded backup.
     let canaries = Canaries::of_release(&cluster)?;
@@ -176,7 +173,7 @@ async fn check_archive(archive: &Path) -> Result<()> {
         check_peer(archive, &cluster, &recording).context("the peer cluster")?;
     }
     restart_today_and_replay(&mut cluster, &recording).await?;
-    if is_before_level_4 {
+    if !recording.has_level(4) {
         use_keys_with_incomplete_policies(&cluster, &recording).await?;
     }
     for records in ["zone-a", "audit-records"] {
@@ -249,13 +246,11 @@ fn start_at_recording_time(cluster: &mut Cluster, recording: &Recording) -> Resu
 
 /// Uses the recorded resources at a node of [`start_at_recording_time`].
 fn replay_resources(cluster: &mut Cluster, recording: &Recording, source: &str) -> Result<()> {
+    let levels = (FIRST_SCRIPTED_LEVEL..).take_while(|level| recording.has_level(*level));
+    let level_scripts: Vec<String> = levels.map(|level| format!("release_replay_level_{level}.py")).collect();
+
     let mut scripts = vec!["release_replay.py"];
-    if recording.has_level(4) {
-        scripts.push("release_replay_level_4.py");
-    }
-    if recording.has_level(5) {
-        scripts.push("release_replay_level_5.py");
-    }
+    scripts.extend(level_scripts.iter().map(String::as_str));
     run_replay(cluster, recording, source, &scripts)
 }
 

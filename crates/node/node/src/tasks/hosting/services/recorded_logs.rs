@@ -8,7 +8,7 @@ use super::machine;
 use crypto::sha256;
 use node_keys::identity::Identity;
 use state_machine::testing::Tables;
-use state_machine::{Envelope, Machine};
+use state_machine::{Envelope, Machine, feature_level};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -17,6 +17,8 @@ use store::rocks::{DiskKeys, RocksEngine, RocksOptions};
 
 /// Fewer entries would prove little.
 const ENTRIES_MIN: usize = 500;
+/// From this feature level on, each level has its own script, such as `release_record_level_4.py`.
+const FIRST_SCRIPTED_LEVEL: u32 = 4;
 
 /// An entry of Raft's log, as far as a replay needs it.
 #[derive(Clone, PartialEq, prost::Message)]
@@ -70,13 +72,16 @@ fn disk_keys(directory: &Path) -> DiskKeys {
     identity.open_disk_keys(&seal).expect("under the root key")
 }
 
-/// The kinds of commands that `release_record_level_4.py` has meant to put into the log. Releases up to 0.3.0 name none.
-fn required_kinds(archive: &Path) -> BTreeSet<u32> {
+/// The archive's `recording.json`.
+fn recording_of(archive: &Path) -> serde_json::Value {
     let mut tar = Command::new("tar");
     tar.args(["--extract", "--gzip", "--to-stdout", "--file"]).arg(archive).arg("recording.json");
     let output = tar.output().expect("tar starts");
-    let recording: serde_json::Value = serde_json::from_slice(&output.stdout).expect("a recording");
+    serde_json::from_slice(&output.stdout).expect("a recording")
+}
 
+/// The kinds of commands that `release_record_level_4.py` has meant to put into the log. Releases up to 0.3.0 name none.
+fn required_kinds(recording: &serde_json::Value) -> BTreeSet<u32> {
     let Some(kinds) = recording.pointer("/resources/level_4/command_kinds") else { return BTreeSet::new() };
     serde_json::from_value(kinds.clone()).expect("a list of numbers")
 }
@@ -86,8 +91,8 @@ fn kinds_of(log: &[(u64, Vec<u8>)]) -> BTreeSet<u32> {
     envelopes.map(|envelope| envelope.proposal.kind).collect()
 }
 
-/// The chain hash after the log.
-fn replay(machine: &Machine, log: &[(u64, Vec<u8>)]) -> [u8; 32] {
+/// The chain hash and the tables after the log.
+fn replay(machine: &Machine, log: &[(u64, Vec<u8>)]) -> ([u8; 32], Tables) {
     let mut tables = Tables::default();
     let mut chain = [0; 32];
     for (index, envelope) in log {
@@ -102,7 +107,7 @@ fn replay(machine: &Machine, log: &[(u64, Vec<u8>)]) -> [u8; 32] {
         }
         chain = sha256(&[&chain[..], &index.to_be_bytes(), &writes].concat());
     }
-    chain
+    (chain, tables)
 }
 
 /// Nodes stop at different applied indexes, and must reach the same tables from each.
@@ -111,7 +116,8 @@ fn the_legacy_log_replays_to_its_chain_hash() {
     let package = std::env::var_os("CARGO_MANIFEST_DIR").expect("cargo runs the tests");
     let (log, state) = log_of(&Path::new(&package).join("../../../tests/golden/legacy/40f41c3.tar.gz"));
     assert_eq!(log.len() as u64, state.applied() + 1, "the archive lacks entries");
-    assert_eq!(hex::encode(replay(&machine(), &log)), hex::encode(state.chain()));
+    let (chain, _) = replay(&machine(), &log);
+    assert_eq!(hex::encode(chain), hex::encode(state.chain()));
 
     // The recorded log must cover these kinds of commands.
     let expected = [1..=2, 4..=4, 100..=100, 103..=104, 200..=216, 300..=305, 400..=408, 900..=901];
@@ -132,16 +138,27 @@ fn the_log_of_each_release_replays_to_its_chain_hash() {
         let (log, state) = log_of(&archive);
         assert!(log.len() >= ENTRIES_MIN, "{} has {} entries", archive.display(), log.len());
         assert_eq!(log.len() as u64, state.applied() + 1, "{} lacks entries", archive.display());
+        let (chain, tables) = replay(&machine(), &log);
         assert_eq!(
-            hex::encode(replay(&machine(), &log)),
+            hex::encode(chain),
             hex::encode(state.chain()),
             "commands have another effect than in {}. If that release is published, the change needs a feature level. Otherwise, remove \
              the file and record it again: cargo xtask record",
             archive.display()
         );
 
+        let recording = recording_of(&archive);
         let kinds = kinds_of(&log);
-        let missing: Vec<u32> = required_kinds(&archive).difference(&kinds).copied().collect();
+        let missing: Vec<u32> = required_kinds(&recording).difference(&kinds).copied().collect();
         assert!(missing.is_empty(), "{} lacks the commands {missing:?}, and has {kinds:?}", archive.display());
+
+        // A published archive is final, so a level that its release has not recorded would stay untested.
+        for level in FIRST_SCRIPTED_LEVEL..=feature_level::of(&tables) {
+            assert!(
+                recording["resources"][format!("level_{level}")].is_object(),
+                "{} has no resources of feature level {level}. Write release_record_level_{level}.py, and record it again",
+                archive.display()
+            );
+        }
     }
 }
