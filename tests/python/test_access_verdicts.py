@@ -136,6 +136,11 @@ def test_a_read_by_a_session_tag_remains():
     assert check(case) == ("sure", "remains")
 
 
+def test_a_read_of_the_path_remains_for_the_values_beside_a_denied_one():
+    case = Case(group=[statement("Deny", "ssm:*", PARAMETER + ADMIN)], group_shares_grant=True)
+    assert check(case) == ("blocked", "remains")
+
+
 def test_a_deny_of_recursive_reads_is_not_bypassed_by_other_reads():
     case = Case(inline=[statement("Deny", "*", "*", {"Bool": {"ssm:Recursive": "true"}})])
     assert check(case) == ("blocked", "nothing remains")

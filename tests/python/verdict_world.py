@@ -128,7 +128,9 @@ class World:
 
     def path_reads(self):
         depths = [True, False] if self.case.mentions("ssm:Recursive") else [True]
-        return [{"Path": path, "Recursive": recursive} for path in PATHS for recursive in depths]
+        # A grant declines only the pages that have a denied parameter, so a filter that leaves ADMIN out can still read the others.
+        filters = [{}, {"ParameterFilters": [{"Key": "Type", "Values": ["String"]}]}]
+        return [{"Path": path, "Recursive": recursive, **members} for path in PATHS for recursive in depths for members in filters]
 
     def past_deny(self, caller):
         """The parameters with an explicit Deny that a read of a path returns, encrypted or not."""
